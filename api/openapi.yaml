@@ -1117,6 +1117,7 @@ paths:
     patch:
       tags: [cluster]
       operationId: changeConfig
+      parameters: [{$ref: "#/components/parameters/unchanged"}]
       summary: Set configuration keys
       description: The values are set atomically. null resets a key to its default. Requires `ais-admin:ChangeConfig`.
       requestBody:
@@ -1184,6 +1185,7 @@ paths:
     patch:
       tags: [cluster]
       operationId: changeNodeConfig
+      parameters: [{$ref: "#/components/parameters/unchanged"}]
       summary: Set configuration keys of a node
       description: |
         The values are set atomically. null resets a key to the cluster's value. Keys of scope `cluster` are refused.
@@ -2764,6 +2766,7 @@ components:
         created: {type: string, format: date-time}
         owner: {type: string, description: The canonical ID of the owner.}
         owner_name: {type: string, description: The name of the owner.}
+        owner_assigned: {type: boolean, description: "The owner has access even if no policy allows it `s3:CreateBucket` on this name."}
         public: {type: boolean, description: The bucket's policy or ACL allows anonymous callers something. The ACLs of objects are not considered.}
         policy: {type: string, description: "The effective redundancy policy, either the bucket's own or the cluster's default.", example: "copies=2"}
         versioning: {type: string, enum: ["off", enabled, suspended]}
@@ -3172,7 +3175,7 @@ components:
         quota_bytes: {type: integer, format: int64, minimum: 0, description: "Limits all versions and open uploads; 0 removes the limit. Requires `ais-admin:Administer`."}
         quota_objects: {type: integer, format: int64, minimum: 0, description: "Limits the number of objects; 0 removes the limit. Requires `ais-admin:Administer`."}
         archive: {type: string, description: "`REMOTE/BUCKET[/PREFIX]`, `external` or `off`. Requires `ais-admin:Administer`."}
-        owner: {type: string, description: "The name of the user who is to own the bucket, or PROVIDER:NAME. Requires `ais-admin:Administer`."}
+        owner: {type: string, description: "The name of the user who is to own the bucket, or PROVIDER:NAME. It then has access without a policy. Requires `ais-admin:Administer`."}
         backend: {type: string, description: "Makes an empty bucket a cache of `REMOTE/BUCKET[/PREFIX]`; the empty string ends that once it has no copies. Requires `ais-admin:Administer`."}
         backend_size: {type: integer, format: int64, minimum: 0, description: "The bytes of copies above which some are evicted; 0 removes the limit. Requires `ais-admin:Administer`."}
         backend_max_age: {type: string, description: "How long a copy is served without asking the backend, such as `10m`. `0s` or the empty string asks on every read, which is the default, and `none` never. Requires `ais-admin:Administer`."}
@@ -3803,6 +3806,7 @@ components:
         at_start: {type: boolean, description: A change takes effect when a node starts.}
         inherited: {type: boolean, description: "It is set for the cluster, and not for this node."}
         locked: {type: boolean, description: "Only an administrator may change it, and the caller is none."}
+        etag: {type: string, description: "For `If-Match`. A change of several keys lists that of each, separated by commas."}
         type: {type: string}
         scope: {type: string, enum: [cluster, node]}
         description: {type: string}

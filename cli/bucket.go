@@ -117,7 +117,7 @@ func newBucketProps(s Surroundings, g *globals) *cobra.Command {
 		Long: `Show the properties of a bucket, or change these:
 
   name           the name of the bucket
-  owner          the name of the user who owns it
+  owner          the name of the user who owns it, and then has full access without a policy
   policy         copies=N or ec=K+M; empty selects the cluster's default
   min_copies     disks that a write needs
   versioning     enabled or suspended
@@ -279,6 +279,9 @@ func printBucket(s Surroundings, g *globals, b *api.Bucket) error {
 	t.add("created", moment(b.Created))
 	t.add("owner", orDash(b.Owner))
 	t.add("owner_name", orDash(printable(b.OwnerName)))
+	if b.OwnerAssigned {
+		t.add("owner_assigned", "true")
+	}
 	t.add("public", publicCell(b))
 	t.add("policy", b.Policy)
 	t.add("min_copies", strconv.Itoa(b.MinCopies))

@@ -38,6 +38,8 @@ type Bucket struct {
 	// OwnerName is the name of Owner. Public is set if the bucket's policy or ACL allows anonymous callers something.
 	OwnerName string `json:"owner_name,omitempty"`
 	Public    bool   `json:"public,omitempty"`
+	// OwnerAssigned is set if the owner has access whether or not a policy allows it to create the bucket.
+	OwnerAssigned bool `json:"owner_assigned,omitempty"`
 	// Undo is how long the bucket keeps what is overwritten or deleted, such as "7d".
 	Undo string `json:"undo,omitempty"`
 	// Compression is "zstd" if new writes are compressed.
@@ -326,6 +328,7 @@ type Setting struct {
 	Type        string `json:"type"`                // "bool", "duration", "size"…
 	Scope       string `json:"scope"`
 	Description string `json:"description"`
+	ETag        string `json:"etag,omitempty"` // for IfMatch; a change of several keys names that of each
 }
 
 // Settings is all configuration keys, by name.

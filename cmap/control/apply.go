@@ -175,7 +175,7 @@ func (c BucketUpdate) apply(next *View, at ais.ControlIndex) (Result, error) {
 		b.WrittenUnix = c.Bucket.WrittenUnix
 	}
 	if c.Owner != "" {
-		b.Owner = c.Owner
+		assignOwner(next, &b, c.Owner)
 	}
 	if b.Versioning == ais.VersioningOff && old.Versioning != ais.VersioningOff {
 		return Result{}, ais.NounErrorf(ais.Invalid, ais.NounBucket, "bucket %q: versioning can be suspended, not switched off", old.Name)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/cmap/feature"
 )
 
 // Primary is the node that the state's last PrimaryBegin names.
@@ -402,7 +403,7 @@ func (c ClusterLevel) check() error {
 }
 
 // apply raises the level. A node that is out does not count: it must be newer before it comes back.
-func (c ClusterLevel) apply(next *View, _ ais.ControlIndex) (Result, error) {
+func (c ClusterLevel) apply(next *View, at ais.ControlIndex) (Result, error) {
 	if c.Level <= next.level {
 		return Result{}, ais.Errorf(ais.Precondition, "command level %d: the cluster is at level %d, and levels only rise", c.Level, next.level)
 	}
@@ -416,6 +417,10 @@ func (c ClusterLevel) apply(next *View, _ ais.ControlIndex) (Result, error) {
 		}
 	}
 	next.graceful = next.graceful || c.Level >= levelAlwaysGraceful && next.AlwaysGraceful()
+	ownershipLapses := next.level < feature.LapsingOwnership && c.Level >= feature.LapsingOwnership
 	next.level = c.Level
+	if ownershipLapses {
+		keepOwners(next, at)
+	}
 	return Result{}, nil
 }

@@ -30,3 +30,9 @@ const MarkedRestamps = 17
 // WithheldObjects lets a returning disk keep the objects that the other replicas lack, which the vacuum of earlier
 // releases would not erase.
 const WithheldObjects = 17
+
+// Access control.
+const (
+	LapsingOwnership = 17 // owning a bucket gives access only with s3:CreateBucket, or if the bucket was assigned
+	CreationKey      = 17 // a bucket policy can have the condition key s3:ObjectCreationOperation
+)

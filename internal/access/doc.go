@@ -14,6 +14,8 @@
 // All that does not allow refuses. Root keys may do everything but what a bucket policy denies; and the policy of a bucket
 // can always be read, replaced and deleted by root and by the bucket's owner, so that nobody locks a bucket for good.
 //
+// A bucket counts as the user's own only while a policy allows its owner s3:CreateBucket on that name, or if it was assigned.
+//
 // It does not find out who asks (package auth does), and keeps nothing: the documents of a bucket lie in its properties, an
 // object's ACL in its attributes. What is parsed of a bucket is kept for its revision, in a bounded number of places
 // that are read without a lock. The package starts no goroutine.

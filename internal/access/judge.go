@@ -75,7 +75,6 @@ func (j *Judge) judge(r *Request, rules *Rules) error {
 		r.User.describe(&q)
 	}
 	made := r.Bucket != nil && r.Bucket.ID != 0
-	owner := r.User != nil && made && (r.User.Root || r.Bucket.Owner == r.User.ID)
 	allowed := r.User != nil && r.User.Root
 	r.because(Reason{Source: ByDefault})
 	if allowed {
@@ -83,7 +82,7 @@ func (j *Judge) judge(r *Request, rules *Rules) error {
 	}
 	if rules.Policy != nil {
 		switch decision, statement := rules.Policy.Decide(&q); {
-		case decision == policy.Deny && (!owner || !onPolicy(r.Action)):
+		case decision == policy.Deny && (!onPolicy(r.Action) || !r.owns()):
 			r.because(Reason{Source: ByBucketPolicy, Statement: statement})
 			return denied(r, &q, "resource")
 		case decision != policy.Allow || allowed:
@@ -110,7 +109,7 @@ func (j *Judge) judge(r *Request, rules *Rules) error {
 	}
 	switch {
 	case allowed:
-	case owner && !j.foreign(r, rules):
+	case r.owns() && !j.foreign(r, rules):
 		r.because(Reason{Source: ByOwner})
 	case made && rules.Ownership.ACLs() && j.granted(r, rules):
 		r.because(Reason{Source: ByACL})
@@ -153,18 +152,19 @@ func (j *Judge) foreign(r *Request, rules *Rules) bool {
 
 // granted reports whether an ACL allows r.
 func (j *Judge) granted(r *Request, rules *Rules) bool {
+	u := r.grantee()
 	if r.New {
-		return (onOwn[r.Action] || r.Action == "s3:PutObjectAcl") && rules.ACL.grants(Write, r.User, rules.Block.IgnorePublicAcls)
+		return (onOwn[r.Action] || r.Action == "s3:PutObjectAcl") && rules.ACL.grants(Write, u, rules.Block.IgnorePublicAcls)
 	}
 	if onOwn[r.Action] {
-		if r.User == nil || r.Object == nil || !rules.ACL.grants(Write, r.User, rules.Block.IgnorePublicAcls) {
+		if u == nil || r.Object == nil || !rules.ACL.grants(Write, u, rules.Block.IgnorePublicAcls) {
 			return false
 		}
 		o, err := r.Object()
-		return ais.IsKind(err, ais.NotFound) || err == nil && o.Attributes.Owner == r.User.ID
+		return ais.IsKind(err, ais.NotFound) || err == nil && o.Attributes.Owner == u.ID
 	}
 	if p := onBucket[r.Action]; p != 0 {
-		return rules.ACL.grants(p, r.User, rules.Block.IgnorePublicAcls)
+		return rules.ACL.grants(p, u, rules.Block.IgnorePublicAcls)
 	}
 	p := onObject[r.Action]
 	if p == 0 || r.Object == nil {
@@ -173,13 +173,13 @@ func (j *Judge) granted(r *Request, rules *Rules) bool {
 	o, err := r.Object()
 	if err != nil {
 		// Who may list the bucket may know that there is no such object.
-		return ais.IsKind(err, ais.NotFound) && rules.ACL.grants(Read, r.User, rules.Block.IgnorePublicAcls)
+		return ais.IsKind(err, ais.NotFound) && rules.ACL.grants(Read, u, rules.Block.IgnorePublicAcls)
 	}
-	if r.User != nil && o.Attributes.Owner == r.User.ID {
+	if u != nil && o.Attributes.Owner == u.ID {
 		return true
 	}
 	acl, err := rules.ObjectACL(o.Attributes.ACL)
-	return err == nil && acl.grants(p, r.User, rules.Block.IgnorePublicAcls)
+	return err == nil && acl.grants(p, u, rules.Block.IgnorePublicAcls)
 }
 
 // shared reports whether the ACL of an object allows r under ACLsAuto, where having written the object gives no right.
@@ -194,7 +194,7 @@ func shared(r *Request, rules *Rules) bool {
 		return false
 	}
 	acl, err := rules.ObjectACL(o.Attributes.ACL)
-	return err == nil && acl.grants(p, r.User, rules.Block.IgnorePublicAcls)
+	return err == nil && acl.grants(p, r.grantee(), rules.Block.IgnorePublicAcls)
 }
 
 // resource names what r is about.

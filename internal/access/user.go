@@ -30,12 +30,15 @@ type User struct {
 	Root        bool
 	Disabled    bool // none of its credentials works
 	IgnoresCase bool // in its name after the provider, as LDAP does
-	Groups      []string
-	Policies    []*policy.Policy // its own, and those of its groups
-	AccessKeys  []string
-	Aliases     []string            // its email address and all its keys, also those out of use; see policy.Request.Aliases
-	KeyLimits   map[string]KeyLimit // of the access keys that have one
-	Limit       KeyLimit            // of the access key in use; see Using
+	// KeepsBuckets gives it access to all buckets that it owns, whatever its policies allow. That is the rule of release
+	// 0.7.0, which holds until the upgrade is finalized.
+	KeepsBuckets bool
+	Groups       []string
+	Policies     []*policy.Policy // its own, and those of its groups
+	AccessKeys   []string
+	Aliases      []string            // its email address and all its keys, also those out of use; see policy.Request.Aliases
+	KeyLimits    map[string]KeyLimit // of the access keys that have one
+	Limit        KeyLimit            // of the access key in use; see Using
 	// KeyFingerprints tell each access key from other keys that have had its name. They reveal nothing of a secret.
 	KeyFingerprints map[string]string
 }

@@ -5,6 +5,9 @@ import (
 	"strings"
 )
 
+// CreationKey is true for a write that creates an object, and false for the start and the parts of a multipart upload.
+const CreationKey = "s3:objectcreationoperation"
+
 // keyActions are the condition keys that bucket policies may have, in lower case, with the patterns of the actions
 // that they apply to; none: to all. A key that ends in '/' has a name behind it. Where ais does not know what a key asks
 // for, the request has no value for it.
@@ -31,6 +34,7 @@ var keyActions = map[string][]string{
 	"s3:x-amz-server-side-encryption-customer-algorithm": {"s3:putobject", "s3:getobject", "s3:getobjectversion"},
 	"s3:if-match":                                        {"s3:putobject", "s3:deleteobject"},
 	"s3:if-none-match":                                   {"s3:putobject"},
+	CreationKey:                                          {"s3:putobject"},
 	"s3:requestobjecttag/":                               {"s3:put*"},
 	"s3:requestobjecttagkeys":                            {"s3:put*"},
 	"s3:existingobjecttag/":                              {"s3:*object*"},

@@ -112,7 +112,7 @@ var suppliedKeys = strings.Fields(`
 	aws:sourceip aws:securetransport aws:useragent aws:referer aws:requestedregion aws:currenttime aws:epochtime aws:resourceaccount
 	aws:username aws:userid aws:principalarn aws:principaltype aws:principalaccount aws:principaltag/
 	s3:authtype s3:signatureage s3:signatureversion s3:resourceaccount s3:locationconstraint
-	s3:prefix s3:delimiter s3:max-keys s3:versionid s3:if-match s3:if-none-match s3:x-amz-
+	s3:prefix s3:delimiter s3:max-keys s3:versionid s3:if-match s3:if-none-match s3:objectcreationoperation s3:x-amz-
 	s3:existingobjecttag/ s3:requestobjecttag/ s3:requestobjecttagkeys
 	s3:object-lock-mode s3:object-lock-retain-until-date s3:object-lock-legal-hold s3:object-lock-remaining-retention-days`)
 

@@ -3,6 +3,7 @@ package accounts
 import (
 	"encoding/json"
 	"maps"
+	"reflect"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/policy"
@@ -12,9 +13,10 @@ import (
 // documentWarningsMax bounds the warnings about one policy document.
 const documentWarningsMax = 10
 
-// CheckDocument refuses a new identity policy that is doubtful, or that some node could not load. It warns of
-// restrictions that cannot match.
-func CheckDocument(call *Call, document []byte) error {
+// CheckDocument refuses a new identity policy that is doubtful, or that some node could not load. It also refuses a Deny
+// with an unknown key, unless the document says the same as stored, the one that it replaces. It warns of restrictions
+// that cannot match.
+func CheckDocument(call *Call, document []byte, stored string) error {
 	if err := userinput.CheckJSON(document); err != nil {
 		return ais.NounErrorf(ais.Invalid, ais.NounPolicy, "policy document: %w", err)
 	}
@@ -25,17 +27,25 @@ func CheckDocument(call *Call, document []byte) error {
 	if err != nil {
 		return err
 	}
+	if err := p.CheckDenials(); err != nil && !sameJSON(document, []byte(stored)) {
+		return err
+	}
 	warnings := p.Warnings()
 	call.warn(warnings[:min(len(warnings), documentWarningsMax)]...)
 	return p.Check()
 }
 
-func checkInlineChange(call *Call, change map[string]json.RawMessage) error {
+func sameJSON(a, b []byte) bool {
+	var first, second any
+	return json.Unmarshal(a, &first) == nil && json.Unmarshal(b, &second) == nil && reflect.DeepEqual(first, second)
+}
+
+func checkInlineChange(call *Call, change map[string]json.RawMessage, stored map[string]string) error {
 	for name, document := range change {
 		if string(document) == "null" {
 			continue
 		}
-		if err := CheckDocument(call, document); err != nil {
+		if err := CheckDocument(call, document, stored[name]); err != nil {
 			return ais.NounErrorf(ais.Invalid, ais.NounPolicy, "policy %q: %w", name, err)
 		}
 	}

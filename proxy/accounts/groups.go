@@ -39,7 +39,11 @@ func (s *Service) PutGroup(call *Call, name string, in api.GroupChange) (none ap
 	if err := CheckNames(s.config.State.View(), nil, in.Policies); err != nil {
 		return none, err
 	}
-	if err := checkInlineChange(call, in.Inline); err != nil {
+	var stored map[string]string
+	if old, ok := s.config.State.View().Group(name); ok {
+		stored = old.Inline
+	}
+	if err := checkInlineChange(call, in.Inline, stored); err != nil {
 		return none, err
 	}
 	var g control.Group

@@ -91,7 +91,7 @@ func (cs *Service) ofRemovedBucket(shown *api.Xaction) bool {
 // mayMeasure reports whether a caller may see the usage of a bucket, which may be removed or belong to a device.
 func mayMeasure(c *gate.Caller, view *control.View, b *ais.Bucket) bool {
 	if control.IsRemoved(b) {
-		return c.KnowsRemoved(b)
+		return c.KnowsRemoved(b, control.FormerName(b))
 	}
 	if _, err := view.DeviceByID(b.ID); err == nil {
 		return c.May(gate.ViewCluster) == nil

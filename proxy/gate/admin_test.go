@@ -155,7 +155,7 @@ func TestOwnerCannotShedAQuota(t *testing.T) {
 		caller := callerOf(t, auth.Identity{User: &access.User{ID: "alice", Policies: []*policy.Policy{parsed(t, c.role)}}}, userTable{}, c.fresh)
 		table := keptQuotas{kept: map[string]ais.Quota{"own": {Objects: 77}}}
 		caller.gate.config.Buckets = table
-		err := caller.DeleteBucket(&ais.Bucket{ID: 1, Name: "own", Owner: "alice", Properties: withQuota(nil, c.has)}, IfEmpty)
+		err := caller.DeleteBucket(&ais.Bucket{ID: 1, Name: "own", Owner: "alice", Properties: withQuota(map[string]string{access.AssignedProperty: "alice"}, c.has)}, IfEmpty)
 		if want := map[bool]ais.Quota{true: c.has}[c.kept]; err != nil || table.kept["own"] != want {
 			t.Errorf("%+v: got %v, and the name keeps %+v", c, err, table.kept["own"])
 		}

@@ -48,7 +48,7 @@ func (c *Caller) Buckets() (visible []*ais.Bucket, err error) {
 	u := c.identity.User
 	mayKnow := c.bucketFilter()
 	for _, b := range c.gate.config.Buckets.Buckets() {
-		if u != nil && !c.reserved(b) && (u.Root || b.Owner == u.ID || u.Lists(b.Name) || c.holdsGrant(b)) && mayKnow(b) {
+		if u != nil && !c.reserved(b) && (u.Root || c.owns(b) || u.Lists(b.Name) || c.holdsGrant(b)) && mayKnow(b) {
 			visible = append(visible, b)
 		}
 	}
@@ -82,7 +82,7 @@ func (c *Caller) OwnBuckets() (own []*ais.Bucket, err error) {
 		names := func(p *policy.Policy) bool {
 			return p.Names(&policy.Request{Action: ListBucket, Resource: policy.ResourcePrefix + b.Name})
 		}
-		if !c.reserved(b) && (b.Owner == u.ID || slices.ContainsFunc(u.Policies, names) || c.holdsGrant(b)) {
+		if !c.reserved(b) && (c.owns(b) || slices.ContainsFunc(u.Policies, names) || c.holdsGrant(b)) {
 			own = append(own, b)
 		}
 	}

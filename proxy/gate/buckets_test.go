@@ -17,7 +17,8 @@ type unimplementedBuckets = Buckets
 type fixedBuckets struct{ unimplementedBuckets }
 
 func (fixedBuckets) Buckets() []*ais.Bucket {
-	return []*ais.Bucket{{ID: 1, Name: "team"}, {ID: 2, Name: "owned", Owner: "alice"}, {ID: 3, Name: "secret"}}
+	return []*ais.Bucket{{ID: 1, Name: "team"}, {ID: 2, Name: "owned", Owner: "alice", Properties: map[string]string{access.AssignedProperty: "alice"}},
+		{ID: 3, Name: "secret"}, {ID: 4, Name: "lapsed", Owner: "alice"}}
 }
 
 func TestOwnBucketsRevealsNoNameThatTheCallerLacks(t *testing.T) {

@@ -99,6 +99,10 @@ type session struct {
 	wanted *ais.Attributes // the tags and lock that the operation sets; nil until they are known
 	// deleting is the condition of the delete that is being decided. In a batch, each key has its own.
 	deleting *ais.Condition
+	// writing is the condition that the store will evaluate for the write that is being decided. Nil: it is not known yet.
+	writing *ais.Condition
+	// partial is set while the start or a part of a multipart upload is being decided.
+	partial bool
 	// impliedPrefix is s3:prefix while conceal decides on a listing that the caller has not sent.
 	impliedPrefix string
 	// granted is the first action that was allowed without a condition or an object taking part. It is not decided again.

@@ -16,6 +16,9 @@ func (g *Gate) OwnerName(b *ais.Bucket) string {
 	return access.RootName
 }
 
+// owns reports whether the caller has access to a bucket as its owner.
+func (c *Caller) owns(b *ais.Bucket) bool { return c.identity.User.Owns(b, c.request.Value) }
+
 // holdsGrant reports whether a grant in a bucket names the caller, who is a user, or one of its groups.
 func (c *Caller) holdsGrant(b *ais.Bucket) bool {
 	if !strings.Contains(b.Properties[access.PolicyProperty], grants.SidPrefix) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/access"
+	"github.com/ais/ais/internal/policy"
 	"github.com/ais/ais/internal/sse"
 )
 
@@ -80,10 +81,11 @@ func (c *Caller) value(key string) []string {
 		}
 		return One(c.on.Version.String())
 	case "s3:if-match":
-		if header := c.facts.Fact(key); len(header) > 0 || c.deleting == nil {
-			return header
-		}
-		return matchValue(c.deleting)
+		return c.ifMatchValue()
+	case "s3:if-none-match":
+		return c.noneMatchValue()
+	case policy.CreationKey:
+		return c.creationValue()
 	case "s3:locationconstraint":
 		c.usedContent = true
 	case "s3:x-amz-server-side-encryption", "s3:x-amz-server-side-encryption-aws-kms-key-id":

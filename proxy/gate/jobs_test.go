@@ -144,6 +144,7 @@ func TestOnlyWhoCannotBeDeniedAKeyMayDeleteAll(t *testing.T) {
 		{user: "owner", bucket: deny},
 		{user: "owner", key: allow},
 		{user: "owner", session: allow},
+		{user: "lapsed", policy: allow},
 		{user: "other", policy: allow},
 		{user: "other", policy: "admin", want: true},
 	} {
@@ -155,9 +156,12 @@ func TestOnlyWhoCannotBeDeniedAKeyMayDeleteAll(t *testing.T) {
 		if c.session != "" {
 			id.Session = &auth.Session{Policy: parsed(t, c.session)}
 		}
-		b := &ais.Bucket{ID: 1, Name: "b", Owner: "owner"}
+		b := &ais.Bucket{ID: 1, Name: "b", Owner: "owner", Properties: map[string]string{access.AssignedProperty: "owner"}}
+		if c.user == "lapsed" {
+			b.Owner = c.user
+		}
 		if c.bucket != "" {
-			b.Properties = map[string]string{access.PolicyProperty: `{"Statement": {"Principal": "*", ` + c.bucket + `}}`}
+			b.Properties[access.PolicyProperty] = `{"Statement": {"Principal": "*", ` + c.bucket + `}}`
 		}
 		if got := callerOf(t, id, userTable{}, ais.Quota{}).MayDeleteAll(b); got != c.want {
 			t.Errorf("%+v: got %t", c, got)

@@ -47,7 +47,7 @@ func (c *Caller) MayDeleteAll(b *ais.Bucket) bool {
 		return false
 	}
 	u := c.identity.User
-	owns := u != nil && u.ID == b.Owner && len(c.narrowing()) == 0 && !slices.ContainsFunc(u.Policies, (*policy.Policy).HasDeny)
+	owns := c.owns(b) && len(c.narrowing()) == 0 && !slices.ContainsFunc(u.Policies, (*policy.Policy).HasDeny)
 	return owns || c.unrestricted()
 }
 

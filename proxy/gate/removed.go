@@ -14,10 +14,11 @@ func (c *Caller) PrepareHiding(b *ais.Bucket) error {
 	return c.vacate(b)
 }
 
-// KnowsRemoved reports whether the caller may learn of a removed bucket.
-func (c *Caller) KnowsRemoved(b *ais.Bucket) bool {
-	u := c.identity.User
-	return c.identity.Root || c.unrestricted() || u != nil && u.ID == b.Owner && len(c.narrowing()) == 0
+// KnowsRemoved reports whether the caller may learn of a removed bucket that had the name former.
+func (c *Caller) KnowsRemoved(b *ais.Bucket, former string) bool {
+	named := *b
+	named.Name = former
+	return c.identity.Root || c.unrestricted() || c.owns(&named) && len(c.narrowing()) == 0
 }
 
 // AllowUndelete authorizes bringing back a removed bucket that the caller knows, and that had the name former.

@@ -27,15 +27,22 @@ func (c *Caller) AllowRestore(b *ais.Bucket, source *ais.Object, a *ais.Attribut
 		return err
 	}
 	c.arriving = a
-	refusal := c.allowNew(on, a)
+	allow := func() error { return c.allowNew(on, a) }
+	refusal := c.underCondition(&ais.Condition{}, allow)
 	if !ais.IsKind(refusal, ais.Denied) {
 		return refusal
 	}
+	// A rollback writes only over the version that it has seen, or over none.
+	_, err := c.stat(on)
+	if err != nil && !ais.IsKind(err, ais.NotFound) {
+		return err
+	}
+	seen := &ais.Condition{IfMatchAny: err == nil, IfNoneMatchAny: err != nil}
 	request := c.facts
 	defer func() { c.facts = request }()
 	for _, headers := range uploadHeaders(a, c.gate.bucketOwner(b)) {
 		c.facts = withHeaders{headers, request}
-		if c.allowNew(on, a) == nil {
+		if c.underCondition(&ais.Condition{}, allow) == nil || c.underCondition(seen, allow) == nil {
 			return nil
 		}
 	}

@@ -28,16 +28,11 @@ func uploadHeaders(a *ais.Attributes, bucketOwner string) []Recorded {
 	if e, err := sse.Decode(a.Encryption); err == nil && e.Method == sse.Customer {
 		stored["s3:x-amz-server-side-encryption-customer-algorithm"] = "AES256"
 	}
-	// A rollback writes only over the version that it has seen, or over none.
-	conditions := []Recorded{nil, {"s3:if-none-match": "*"}, {"s3:if-match": "*"}}
 	var all []Recorded
 	for _, acl := range aclHeaders(a, bucketOwner) {
-		for _, condition := range conditions {
-			headers := maps.Clone(stored)
-			maps.Copy(headers, acl)
-			maps.Copy(headers, condition)
-			all = append(all, headers)
-		}
+		headers := maps.Clone(stored)
+		maps.Copy(headers, acl)
+		all = append(all, headers)
 	}
 	return all
 }

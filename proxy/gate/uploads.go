@@ -9,7 +9,7 @@ import (
 // CreateUpload starts a multipart upload. The front end encrypts the parts and must set a.Encryption if the bucket has
 // default encryption.
 func (c *Caller) CreateUpload(b *ais.Bucket, key string, a ais.Attributes) (*ais.Upload, error) {
-	if err := c.AllowNew(b, key, &a); err != nil {
+	if err := c.asPartial(func() error { return c.AllowNew(b, key, &a) }); err != nil {
 		return nil, err
 	}
 	probe := ais.PutRequest{Bucket: b, Body: http.NoBody}
@@ -24,7 +24,7 @@ func (c *Caller) CreateUpload(b *ais.Bucket, key string, a ais.Attributes) (*ais
 
 // Upload returns an open upload to a caller who may perform an action on it.
 func (c *Caller) Upload(action string, on Resource) (*ais.Upload, error) {
-	if err := c.Allow(action, on); err != nil {
+	if err := c.allowPartial(action, on); err != nil {
 		return nil, err
 	}
 	page, err := c.gate.config.Parts.ListParts(c.ctx, on.Bucket, on.Key, on.Upload, 0, 0)
@@ -34,9 +34,13 @@ func (c *Caller) Upload(action string, on Resource) (*ais.Upload, error) {
 	return &page.Upload, nil
 }
 
+func (c *Caller) allowPartial(action string, on Resource) error {
+	return c.asPartial(func() error { return c.Allow(action, on) })
+}
+
 // PutPart stores a part.
 func (c *Caller) PutPart(r *ais.PartRequest) (ais.PartInfo, error) {
-	if err := c.Allow(PutObject, Resource{Bucket: r.Bucket, Key: r.Name, Upload: r.Upload}); err != nil {
+	if err := c.allowPartial(PutObject, Resource{Bucket: r.Bucket, Key: r.Name, Upload: r.Upload}); err != nil {
 		return ais.PartInfo{}, err
 	}
 	return c.gate.config.Parts.PutPart(c.ctx, r)
@@ -44,7 +48,8 @@ func (c *Caller) PutPart(r *ais.PartRequest) (ais.PartInfo, error) {
 
 // Complete joins parts into an object.
 func (c *Caller) Complete(r *ais.CompleteRequest) (*ais.Object, error) {
-	if err := c.Allow(PutObject, Resource{Bucket: r.Bucket, Key: r.Name, Upload: r.Upload}); err != nil {
+	on := Resource{Bucket: r.Bucket, Key: r.Name, Upload: r.Upload}
+	if err := c.underCondition(&r.Condition, func() error { return c.Allow(PutObject, on) }); err != nil {
 		return nil, err
 	}
 	if err := c.allowCompare(Resource{Bucket: r.Bucket, Key: r.Name}, &r.Condition); err != nil {
@@ -60,7 +65,7 @@ func (c *Caller) Complete(r *ais.CompleteRequest) (*ais.Object, error) {
 // PartsToComplete returns all parts of an upload to a caller who may complete it, for a protocol whose clients do not
 // keep the ETags of their parts.
 func (c *Caller) PartsToComplete(on Resource) (*ais.PartPage, error) {
-	if err := c.Allow(PutObject, on); err != nil {
+	if err := c.allowPartial(PutObject, on); err != nil {
 		return nil, err
 	}
 	return c.gate.config.Parts.ListParts(c.ctx, on.Bucket, on.Key, on.Upload, 0, ais.PartsMax)
@@ -68,7 +73,7 @@ func (c *Caller) PartsToComplete(on Resource) (*ais.PartPage, error) {
 
 // CompleteByPut ends an upload whose content the caller has just stored with Put. Like Complete, it needs no permission to abort.
 func (c *Caller) CompleteByPut(on Resource) error {
-	if err := c.Allow(PutObject, on); err != nil {
+	if err := c.allowPartial(PutObject, on); err != nil {
 		return err
 	}
 	return c.gate.config.Uploads.Abort(c.ctx, on.Bucket, on.Key, on.Upload)

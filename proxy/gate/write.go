@@ -13,7 +13,7 @@ import (
 // Put stores an object. a holds the attributes that the client asked for; Put adds the bucket's defaults to it, and
 // r.Seal must return it. A front end that encrypts the body itself sets a.Encryption.
 func (c *Caller) Put(r *ais.PutRequest, a *ais.Attributes) (*ais.Object, error) {
-	if err := c.AllowNew(r.Bucket, r.Name, a); err != nil {
+	if err := c.underCondition(&r.Condition, func() error { return c.AllowNew(r.Bucket, r.Name, a) }); err != nil {
 		return nil, err
 	}
 	if err := c.allowCompare(Resource{Bucket: r.Bucket, Key: r.Name}, &r.Condition); err != nil {

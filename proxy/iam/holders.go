@@ -88,8 +88,10 @@ func listHolders(r *request) ([]element, error) {
 
 func putInline(r *request, holder *record) error {
 	document := r.Form.Get("PolicyDocument")
-	holder.inline[r.Form.Get("PolicyName")] = document
-	return accounts.CheckDocument(r.call, []byte(document))
+	name := r.Form.Get("PolicyName")
+	stored := holder.inline[name]
+	holder.inline[name] = document
+	return accounts.CheckDocument(r.call, []byte(document), stored)
 }
 
 // inlineName returns the parameter PolicyName if the holder has that inline policy.

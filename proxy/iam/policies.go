@@ -76,7 +76,7 @@ func createPolicy(r *request) ([]element, error) {
 	if old, err := policy.find(r.service.view(), p.Name); err == nil && old.builtIn() {
 		return nil, alreadyExists.errorf("%s is built in: choose another name", old)
 	}
-	if err := accounts.CheckDocument(r.call, []byte(p.Document)); err != nil {
+	if err := accounts.CheckDocument(r.call, []byte(p.Document), ""); err != nil {
 		return nil, err
 	}
 	if err := r.accounts.StorePolicy(r.call, p); err != nil {

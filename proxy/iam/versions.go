@@ -20,10 +20,11 @@ func createVersion(r *request) ([]element, error) {
 	}
 	var created element
 	err := r.edit(func(r *request, p *record) error {
+		stored := p.document
 		p.document = r.Form.Get("PolicyDocument")
 		p.labels.Edits++
 		created = showVersion(p)
-		return accounts.CheckDocument(r.call, []byte(p.document))
+		return accounts.CheckDocument(r.call, []byte(p.document), stored)
 	})
 	return []element{created}, err
 }

@@ -11,7 +11,8 @@ import (
 	"github.com/ais/ais/proxy/gate"
 )
 
-// newOwner returns the canonical id of the user who is to own a bucket, or "" if the owner stays.
+// newOwner returns the canonical id of the user who is to own a bucket, or "" if the change names none. Naming the
+// present owner assigns the bucket too.
 func newOwner(c *api.BucketChange, caller *gate.Caller, view *control.View, b *ais.Bucket) (id string, warnings []string, _ error) {
 	if c.Owner == nil {
 		return "", nil, nil
@@ -23,9 +24,7 @@ func newOwner(c *api.BucketChange, caller *gate.Caller, view *control.View, b *a
 	switch {
 	case err != nil:
 		return "", nil, ais.NounErrorf(ais.Invalid, ais.NounUser, "owner: %w", err)
-	case u.ID == b.Owner:
-		return "", nil, nil
-	case warning != "":
+	case warning != "" && u.ID != b.Owner:
 		warnings = append(warnings, warning)
 	}
 	return u.ID, warnings, nil

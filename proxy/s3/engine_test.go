@@ -1,8 +1,10 @@
 package s3
 
 import (
+	"bytes"
 	"context"
 	"crypto/rand"
+	"fmt"
 	"log/slog"
 	"runtime"
 	"sync"
@@ -79,6 +81,11 @@ func newEngine(t testing.TB) *engine {
 	state := control.NewMemory(control.NewView())
 	_, err := control.Begin(t.Context(), state, control.FirstStart{AccessKey: testKey, Secret: testSecret, NowUnix: 1, Random: rand.Reader})
 	must(err)
+	snapshot, err := control.EncodeSnapshot(state.View())
+	must(err)
+	finalized, err := control.DecodeSnapshot(bytes.Replace(snapshot, []byte(`"level":1`), fmt.Appendf(nil, `"level":%d`, control.Level), 1))
+	must(err)
+	state = control.NewMemory(finalized)
 	cluster := state.View().Cluster()
 	paths, err := mountpath.Open(t.Context(), mountpath.Options{FS: fsys, Paths: []string{"/mnt/a", "/mnt/b"}, Record: "/node/target.json",
 		Cluster: cluster.ID, Logger: quiet, AllowSharedFilesystem: true})

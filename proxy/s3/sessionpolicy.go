@@ -40,6 +40,11 @@ func checkSessionForm(form url.Values) error {
 // It is "" if the request names no policy.
 func (r *request) sessionPolicy(form url.Values) (string, error) {
 	documents := gate.One(form.Get("Policy"))
+	if p, err := policy.Parse([]byte(form.Get("Policy"))); err == nil { // Union reports the other faults
+		if err := p.CheckDenials(); err != nil {
+			return "", err
+		}
+	}
 	for parameter := range form {
 		if !policyARNParameter.MatchString(parameter) {
 			continue

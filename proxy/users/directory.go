@@ -44,6 +44,7 @@ type roster struct {
 	policies []*control.PolicyDocument
 	master   *seal.Key
 	secrets  *control.Secrets
+	level    uint32
 
 	credentials map[string]auth.Credential
 	loginOf     map[string]string         // of the access keys of providers' users
@@ -71,7 +72,7 @@ func (d *Directory) roster() *roster {
 
 // isOf reports whether a roster, which may be nil, is that of a state.
 func (r *roster) isOf(v *control.View, master *seal.Key) bool {
-	return r != nil && r.master == master && r.secrets == v.Secrets() &&
+	return r != nil && r.master == master && r.secrets == v.Secrets() && r.level == v.Level() &&
 		same(r.keys, v.Keys()) && same(r.users, v.Users()) && same(r.groups, v.Groups()) && same(r.policies, v.PolicyDocuments())
 }
 
@@ -106,7 +107,7 @@ func (d *Directory) User(name string) (*access.User, bool) {
 // newRoster parses only the policies that the previous roster, which may be nil, does not have.
 func newRoster(v *control.View, master *seal.Key, previous *roster) *roster {
 	r := &roster{keys: v.Keys(), users: v.Users(), groups: v.Groups(), policies: v.PolicyDocuments(), master: master, secrets: v.Secrets(),
-		credentials: map[string]auth.Credential{}, loginOf: map[string]string{}, byName: map[string]*access.User{}, parsed: map[string]*policy.Policy{}}
+		level: v.Level(), credentials: map[string]auth.Credential{}, loginOf: map[string]string{}, byName: map[string]*access.User{}, parsed: map[string]*policy.Policy{}}
 	parse := func(document string) *policy.Policy {
 		p, ok := r.parsed[document]
 		if !ok && previous != nil {

@@ -2,6 +2,7 @@ package users
 
 import (
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/policy"
 )
@@ -10,7 +11,8 @@ import (
 // document that it cannot read.
 func attach(v *control.View, record *control.User, parse func(document string) *policy.Policy) *access.User {
 	u := &access.User{ID: record.ID, Name: record.Name, DisplayName: record.DisplayName, Email: record.Email,
-		Root: record.Name == access.RootName, Disabled: record.Disabled, Groups: record.Groups}
+		Root: record.Name == access.RootName, Disabled: record.Disabled, Groups: record.Groups,
+		KeepsBuckets: v.Level() < feature.LapsingOwnership}
 	if record.Email != "" {
 		u.Aliases = []string{record.Email}
 	}

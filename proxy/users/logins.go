@@ -20,7 +20,7 @@ type signedIn struct {
 func (d *Directory) signedIn() *signedIn {
 	v := d.state.View()
 	s := d.logins.Load()
-	if s == nil || s.view.GrantIndex() != v.GrantIndex() {
+	if s == nil || s.view.GrantIndex() != v.GrantIndex() || s.view.Level() != v.Level() {
 		s = &signedIn{view: v, resolver: control.NewResolver(v)}
 		d.logins.Store(s)
 	}

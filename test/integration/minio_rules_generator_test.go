@@ -82,7 +82,11 @@ func (g ruleGenerator) policy(ofBucket bool) string {
 		statements = append(statements, g.statement(g.one("Allow|Allow|Deny"), ofBucket))
 	}
 	if statements[0]["Effect"] == "Deny" || g.chance(15) {
-		statements = append(statements, map[string]any{"Effect": "Allow", "Action": []string{"s3:*"}, "Resource": []string{"@photos", "@photos/*"}})
+		resources := []string{"@photos", "@photos/*"}
+		if !ofBucket && g.chance(40) { // it may create buckets
+			resources = append(resources, "@photos-*")
+		}
+		statements = append(statements, map[string]any{"Effect": "Allow", "Action": []string{"s3:*"}, "Resource": resources})
 	}
 	for _, s := range statements {
 		if ofBucket {
@@ -180,8 +184,10 @@ type ruleRequest struct {
 	bucket, key                string   // key is one of ruleObjects: the one that it changes or copies, if any
 }
 
-func (g ruleGenerator) request(user string) ruleRequest {
-	q := ruleRequest{bucket: g.one("photos|photos|photos|photos|photos|photos2"), key: g.one("a|a|ä|sec/|pub/a|pub/a|b")}
+func (g ruleGenerator) bucket() string { return g.one("photos|photos|photos|photos|photos|photos2") }
+
+func (g ruleGenerator) request(user, bucket string) ruleRequest {
+	q := ruleRequest{bucket: bucket, key: g.one("a|a|ä|sec/|pub/a|pub/a|b")}
 	home := "home/" + user + "/"
 	listing := g.one("|&prefix=|&prefix=pub/|&prefix="+home) + g.one("||&delimiter=/") + g.one("||&max-keys=5|&max-keys=20")
 	fill := strings.NewReplacer("$B", q.bucket, "$K", q.key, "$N", g.one(q.key+"|"+q.key+"|"+home+"a"), "$LISTING", listing)

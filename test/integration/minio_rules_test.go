@@ -40,6 +40,10 @@ func TestGeneratedRulesGrantNoMoreThanInMinIO(t *testing.T) {
 				r.compare(c)
 			}
 			t.Logf("%d cases: both allow %d requests and refuse %d, and only MinIO allows %d", len(cases), r.allowed, r.refused, r.lost)
+			t.Logf("%d users have created a bucket on both sides, and then lost their policy", r.creators)
+			if r.creators == 0 {
+				t.Error("no user has created a bucket")
+			}
 			if least := len(cases) * ruleRequestsPerCase / 10; r.allowed < least || r.refused < least {
 				t.Error("the cases are too one-sided to show anything")
 			}
@@ -60,6 +64,7 @@ type ruleRig struct {
 	notes    []importNote
 
 	allowed, refused, lost int
+	creators               int
 }
 
 // ruleCase is a caller.
@@ -263,23 +268,56 @@ func (r *ruleRig) compare(c ruleCase) {
 	}
 	report := strings.Join(notes, "\n") + "\n"
 	for range ruleRequestsPerCase {
-		q := r.request(cmp.Or(c.user, "nobody"))
-		had := r.permits(r.there, c, q)
-		has := r.permits(r.here, c, q)
-		switch {
-		case had && has:
-			r.allowed++
-		case !had && !has:
-			r.refused++
-		case has:
-			r.t.Errorf("%q has gained %v\nrules: %v\nnotes: %s", c.key, q, c.rules, report)
-		default:
-			r.lost++
-			if !regexp.MustCompile(`\b` + q.name + `(,| \(| is not granted|\n)|` + changedStatement).MatchString(report) {
-				r.t.Errorf("%q has lost %v without a note\nrules: %v\nnotes: %s", c.key, q, c.rules, report)
-			}
+		r.compareRequest(c, r.request(cmp.Or(c.user, "nobody"), r.bucket()), report)
+	}
+	if c.user != "" {
+		r.compareCreator(c, report)
+	}
+}
+
+// compareCreator lets a user create a bucket, and compares the access to it before and after its own policy is detached.
+func (r *ruleRig) compareCreator(c ruleCase, report string) {
+	bucket := "photos-" + c.user
+	if !r.compareRequest(c, ruleRequest{name: "CreateBucket", method: "PUT", target: "/" + bucket, bucket: bucket, key: "a"}, report) {
+		return
+	}
+	r.creators++
+	use := func() {
+		for range ruleRequestsPerCase {
+			r.compareRequest(c, r.request(c.user, bucket), report)
 		}
 	}
+	for _, root := range []fixtureClient{r.there, r.here} {
+		for key := range ruleObjects {
+			r.restore(root, bucket, key)
+		}
+	}
+	use()
+	for _, root := range []fixtureClient{r.there, r.here} {
+		r.must(root, "PUT", "/minio/admin/v3/set-user-or-group-policy?isGroup=false&policyName=&userOrGroup="+c.user, "")
+	}
+	c.rules[c.user] = "detached"
+	use()
+}
+
+// compareRequest reports whether both sides allow a request. report has the notes about the caller's rules.
+func (r *ruleRig) compareRequest(c ruleCase, q ruleRequest, report string) bool {
+	had := r.permits(r.there, c, q)
+	has := r.permits(r.here, c, q)
+	switch {
+	case had && has:
+		r.allowed++
+	case !had && !has:
+		r.refused++
+	case has:
+		r.t.Errorf("%q has gained %v\nrules: %v\nnotes: %s", c.key, q, c.rules, report)
+	default:
+		r.lost++
+		if !regexp.MustCompile(`\b` + q.name + `(,| \(| is not granted|\n)|` + changedStatement).MatchString(report) {
+			r.t.Errorf("%q has lost %v without a note\nrules: %v\nnotes: %s", c.key, q, c.rules, report)
+		}
+	}
+	return had && has
 }
 
 // permits sends a request to the side of root, and undoes what it changes in ruleObjects.

@@ -2,6 +2,7 @@ package apply
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -133,7 +134,7 @@ func checkPolicy(p *policy.Policy, err error) error {
 	} else if err != nil {
 		return err
 	}
-	if err := p.Check(); err != nil {
+	if err := cmp.Or(p.Check(), p.CheckDenials()); err != nil {
 		return doubtError{err}
 	}
 	return nil

@@ -39,6 +39,7 @@ var parts = [...]struct {
 	{"quota", []string{ais.PropertyQuotaBytes, ais.PropertyQuotaObjects}},
 	{"tags", []string{"tagging"}},
 	{partAccess, []string{access.PolicyProperty, access.ACLProperty, access.BlockProperty, access.OwnershipProperty}},
+	{"assigned-owner", []string{access.AssignedProperty}}, // apart from the access, which a site that refuses this must still get
 	{"cors", []string{"cors"}},
 	{"lifecycle", []string{lifecycle.Property, lifecycle.SizeProperty}},
 	{"website", []string{"website"}},

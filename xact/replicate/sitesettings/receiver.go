@@ -247,5 +247,8 @@ func (r Receiver) bucketCommand(v *control.View, name, part string, to *value) (
 		return nil, refuse("%w", err)
 	}
 	update := control.BucketUpdate{Bucket: b}
+	if err := control.CheckLevel(v, update); err != nil {
+		return nil, refuse("%w", err)
+	}
 	return update, control.CheckState(v, update)
 }
