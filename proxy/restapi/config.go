@@ -17,6 +17,7 @@ import (
 	"github.com/ais/ais/internal/auth"
 	"github.com/ais/ais/internal/notify"
 	"github.com/ais/ais/internal/userinput"
+	"github.com/ais/ais/proxy/gate"
 )
 
 func (h *Handler) getConfig(w http.ResponseWriter, r *http.Request) error {
@@ -48,22 +49,46 @@ func (h *Handler) answerConfig(w http.ResponseWriter, r *http.Request, node stri
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
-	view := h.config.State.View()
+	return answer(w, http.StatusOK, showSettings(askedOf(r).caller, h.config.State.View(), node))
+}
+
+func showSettings(caller *gate.Caller, view *control.View, node string) api.Settings {
 	c, out := view.ConfigOf(node), api.Settings{Settings: []api.Setting{}}
 	for _, s := range control.Settings() {
 		value := c.Get(s.Name).String()
 		if s.Name == control.NotifyWebhooks {
-			value = notify.Redact(value, askedOf(r).caller.Admin() != nil)
+			value = notify.Redact(value, caller.Admin() != nil)
 		}
-		hidesBrokers := s.Name == control.NotifyBrokers && askedOf(r).caller.Admin() != nil
+		hidesBrokers := s.Name == control.NotifyBrokers && caller.Admin() != nil
 		if s.Name == control.NotifyWebhookTokens || s.Name == control.NotifyBrokerPasswords || hidesBrokers {
 			value = notify.Redact(value, true)
 		}
-		out.Settings = append(out.Settings, api.Setting{Name: string(s.Name), Value: value, Default: s.Default,
+		shown := api.Setting{Name: string(s.Name), Value: value, Default: s.Default,
 			Set: c.IsSet(s.Name), AtStart: s.Restart, Type: s.Type.String(), Scope: s.Scope.String(), Description: s.Help,
-			Inherited: view.Inherits(node, s.Name), Locked: allowSetting(askedOf(r).caller, string(s.Name)) != nil})
+			Inherited: view.Inherits(node, s.Name), Locked: allowSetting(caller, string(s.Name)) != nil}
+		shown.ETag = settingValidator(shown)
+		out.Settings = append(out.Settings, shown)
 	}
-	return answer(w, http.StatusOK, out)
+	return out
+}
+
+// checkSettingsUnchanged requires If-Match, if there is one, to have the ETag of each key that a request changes.
+func (h *Handler) checkSettingsUnchanged(w http.ResponseWriter, r *http.Request, node string, change map[string]json.RawMessage) error {
+	if r.Header.Get("If-Match") == "" {
+		return nil
+	}
+	if err := h.config.State.CatchUp(); err != nil {
+		return err
+	}
+	for _, s := range showSettings(askedOf(r).caller, h.config.State.View(), node).Settings {
+		if _, changed := change[s.Name]; !changed {
+			continue
+		}
+		if err := checkUnchanged(w, r, s.ETag, "setting", s.Name); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // setConfig sets keys first and unsets others after; each of the two is all or none, and a bad name
@@ -102,6 +127,9 @@ func (h *Handler) setConfig(w http.ResponseWriter, r *http.Request, node string)
 		if plain, _ := control.NormalizeSetting(name, text); userinput.Off(text) && plain != set[name] {
 			warn(w, fmt.Sprintf("%s already has the value %s, which an earlier release stored as a name: reset the setting to turn it off", name, text))
 		}
+	}
+	if err := h.checkSettingsUnchanged(w, r, node, in); err != nil {
+		return err
 	}
 	var commands []control.Command
 	if len(set) > 0 {

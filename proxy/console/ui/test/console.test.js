@@ -4,6 +4,7 @@ import "./isolation.js";
 import "./identity.js";
 import "./buckets.js";
 import "./edits.js";
+import "./access.js";
 import "./objects.js";
 import "./folders.js";
 import "./archive.js";

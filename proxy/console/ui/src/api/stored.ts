@@ -16,6 +16,9 @@ export interface Stored<T> {
   ): Promise<{ warnings: string[] }>;
 }
 
+/** Someone else has changed what a write was based on. */
+export class Conflict extends Error {}
+
 /** The ETag of what does not exist. */
 const none = '"none"';
 
@@ -29,7 +32,7 @@ function storedAt<T>(path: string, query: Parameters, value: T, etag: string | n
         : call({ method, path, query, headers, body: typeof body === "object" ? JSON.stringify(body) : body || undefined }));
       return { warnings: warningsOf(reply.headers) };
     } catch (error) {
-      throw isConflict(error) ? new Error(conflict) : error;
+      throw isConflict(error) ? new Conflict(conflict) : error;
     }
   }
   return { value, write };

@@ -103,11 +103,11 @@ interface ChoicesProps {
   about?: ReadonlyMap<string, string>;
 }
 
-/** Several checkboxes with one name. */
+/** Several checkboxes with one name. A chosen value has one even if it is not on offer, so that a save keeps it. */
 export const Choices = ({ label, name, all, chosen, about }: ChoicesProps) => (
   <fieldset class="choices">
     <legend>{label}</legend>
-    {all.map((value) => (
+    {[...new Set([...all, ...chosen])].map((value) => (
       <Check
         key={value}
         label={value}

@@ -11,6 +11,8 @@ export interface Values {
   raw(name: string): string;
   all(name: string): string[];
   has(name: string): boolean;
+  /** Whether the user has changed a text field, or a checkbox of this name. */
+  changed(name: string): boolean;
 }
 
 export interface FormProps {
@@ -27,6 +29,11 @@ export interface FormProps {
 const labelOf = (form: HTMLFormElement, name: string) =>
   form.querySelector(`input[type=checkbox][name="${name}"] + span`)?.firstChild?.textContent ?? undefined;
 
+const changedIn = (form: HTMLFormElement) =>
+  [...form.querySelectorAll("input")]
+    .filter((input) => (input.type === "checkbox" ? input.checked !== input.defaultChecked : input.value !== input.defaultValue))
+    .map((input) => input.name);
+
 export function Form({ submit, danger, disabled, onSubmit, secondary, children }: FormProps) {
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<string>();
@@ -36,11 +43,18 @@ export function Form({ submit, danger, disabled, onSubmit, secondary, children }
   async function run(form: HTMLFormElement) {
     const data = new FormData(form);
     const raw = (name: string) => String(data.get(name) ?? "");
+    const changed = changedIn(form);
     setBusy(true);
     setError(undefined);
     try {
       await onSubmit(
-        { raw, text: (name) => raw(name).trim(), all: (name) => data.getAll(name).map(String), has: (name) => data.has(name) },
+        {
+          raw,
+          text: (name) => raw(name).trim(),
+          all: (name) => data.getAll(name).map(String),
+          has: (name) => data.has(name),
+          changed: (name) => changed.includes(name),
+        },
         closed.signal,
       );
     } catch (caught) {

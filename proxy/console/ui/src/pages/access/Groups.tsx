@@ -73,7 +73,7 @@ export function GroupEditor({ directory, stored }: { directory: Directory; store
       done="The group was saved."
       onSubmit={async (form) =>
         (stored ?? newRecord(v1`/groups/${form.text("name")}`)).write("PUT", {
-          policies: form.all("policies"),
+          policies: group && !form.changed("policies") ? group.policies : form.all("policies"),
           disabled: form.has("disabled"),
         })
       }

@@ -141,14 +141,18 @@ export function UserEditor({ directory, stored }: { directory: Directory; stored
   const [taken, setTaken] = useState("");
   async function save(form: Values) {
     const fields = {
-      display_name: form.text("display") || (user?.name ?? form.text("name")),
+      display_name: form.text("display_name") || (user?.name ?? form.text("name")),
       email: form.text("email"),
       policies: form.all("policies"),
       groups: form.all("groups"),
     };
     if (stored) {
-      const quota = { quota_bytes: await parseBytes(form.text("bytes")), quota_objects: Number(form.text("objects")) };
-      return stored.write("PATCH", { ...fields, ...quota });
+      const quota = {
+        quota_bytes: await parseBytes(form.text("quota_bytes")),
+        quota_objects: Number(form.text("quota_objects")),
+      };
+      const edits = Object.entries({ ...fields, ...quota }).filter(([name]) => form.changed(name));
+      return stored.write("PATCH", Object.fromEntries(edits));
     }
     const bucket = form.text("bucket");
     if (bucket && !form.has("share") && (await exists(bucket))) {
@@ -186,21 +190,21 @@ export function UserEditor({ directory, stored }: { directory: Directory; stored
       )}
       {taken && <Check name="share" label={`Let the user read, write and delete all objects in ${taken}`} />}
       <div class="pair">
-        <Field label="Display name" name="display" placeholder="Optional" defaultValue={user?.display_name} />
+        <Field label="Display name" name="display_name" placeholder="Optional" defaultValue={user?.display_name} />
         <Field label="Email" name="email" type="email" placeholder="Optional" defaultValue={user?.email} />
       </div>
       {user && (
         <div class="pair">
           <Field
             label="Size limit"
-            name="bytes"
+            name="quota_bytes"
             placeholder="No limit"
             defaultValue={user.quota_bytes ? exactBytes(user.quota_bytes) : ""}
             help="For all their buckets, such as 500 GiB."
           />
           <Field
             label="Object limit"
-            name="objects"
+            name="quota_objects"
             type="number"
             min={0}
             placeholder="No limit"

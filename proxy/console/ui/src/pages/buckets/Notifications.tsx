@@ -41,12 +41,7 @@ function Fields({ rule }: { rule?: Notification }) {
         defaultValue={rule && webhookOf(rule)}
         help={`A name from the setting notify.webhooks${names ? `: ${names.join(", ")}` : ", which an administrator defines"}.`}
       />
-      <Choices
-        label="Events"
-        name="events"
-        all={[...new Set([...events, ...(rule?.events ?? [])])]}
-        chosen={rule?.events ?? events.slice(0, 2)}
-      />
+      <Choices label="Events" name="events" all={events} chosen={rule?.events ?? events.slice(0, 2)} />
       <div class="pair">
         <Field label="Key prefix" name="prefix" placeholder="All keys" defaultValue={rule?.prefix} />
         <Field label="Key suffix" name="suffix" placeholder="All keys" defaultValue={rule?.suffix} />

@@ -3,9 +3,11 @@ import { get, v1 } from "../../api/rest";
 import type { Bucket } from "../../api/types";
 import { count, plural, sentence } from "../../lib/format";
 import { useQuery } from "../../lib/query";
+import type { Values } from "../../ui/Form";
 import { FormDialog } from "../../ui/FormDialog";
 import { DeletesInBackend } from "../buckets/Backend";
 import { useJobs } from "../jobs/follow";
+import { useClosing } from "./closing";
 import type { Place } from "./Folder";
 
 interface Props extends Place {
@@ -23,18 +25,21 @@ export function DeleteEntries({ bucket, prefix, keys = [], search, onDone }: Pro
   const folders = keys.filter((key) => key.endsWith("/"));
   const objects = keys.filter((key) => !key.endsWith("/"));
   const name = keys.length === 1 ? keys[0]!.slice(prefix.length).replace(/\/$/, "").trim() : "";
+  const prefixes = search ? [prefix + search] : folders;
+  const closing = useClosing(bucket, prefixes);
 
-  async function run(closed: AbortSignal) {
+  async function run(form: Values, closed: AbortSignal) {
+    const stillPublic = await closing.close(form, closed);
     const failures = await deleteKeys(bucket, objects);
     const left = failures.length > 1 ? `${count(failures.length)} selected objects remain. ${failures[0]}` : (failures[0] ?? "");
-    const bodies = (search ? [prefix + search] : folders).map((prefix) => ({ action: "delete", prefix }));
+    const bodies = prefixes.map((prefix) => ({ action: "delete", prefix }));
     const result = await jobs
       .run(v1`/buckets/${bucket}/bulk`, bodies, "deleted", closed)
       .catch((error) => Promise.reject(left ? new Error(`${sentence(error.message)} ${left}`) : error));
     const done = `Deleted ${plural(objects.length - failures.length + result.objects, "object")}.`;
     if (left) throw new Error(`${done} ${left}`);
     if (!closed.aborted) onDone?.();
-    return { ...result, done };
+    return { done, warnings: [...result.warnings, ...stillPublic] };
   }
 
   const parts = [
@@ -47,7 +52,7 @@ export function DeleteEntries({ bucket, prefix, keys = [], search, onDone }: Pro
       title={`Delete ${search ? "all matches" : name || plural(keys.length, "item")}`}
       submit="Delete"
       confirm={name || bucket}
-      onSubmit={(_, signal) => run(signal)}
+      onSubmit={run}
     >
       <p>
         This deletes {parts.filter(Boolean).join(" and ")}.{" "}
@@ -56,6 +61,7 @@ export function DeleteEntries({ bucket, prefix, keys = [], search, onDone }: Pro
           : `It cannot be undone${details.data ? "" : ", unless the bucket has versioning"}.`}
       </p>
       <DeletesInBackend bucket={details.data} />
+      {closing.choice}
       {jobs.progress}
     </FormDialog>
   );

@@ -1,4 +1,5 @@
 import { Copy, Download, File, FileImage, FileMusic, FilePlay, FileText, Folder, History, Pencil } from "lucide-preact";
+import type { PublicAccess } from "../../api/public";
 import type { Schema, StoredObject } from "../../api/types";
 import { href } from "../../app/router";
 import { bytes, dateTime, plural } from "../../lib/format";
@@ -6,6 +7,7 @@ import { IconButton } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
 import { Badge } from "../../ui/Status";
 import { Table, type Column } from "../../ui/Table";
+import { PublicBadge } from "../buckets/Sharing";
 import { showObject, snapshotOf } from "./address";
 import type { Place } from "./Folder";
 import { download, downloadFolder } from "./links";
@@ -24,6 +26,7 @@ export interface Entry {
 interface Props extends Place {
   entries: Entry[];
   sizes?: Map<string, Schema["FolderSize"]>;
+  access?: PublicAccess;
   showsDeleted: boolean;
   selected: string[];
   onSelect: (keys: string[]) => void;
@@ -31,7 +34,7 @@ interface Props extends Place {
 
 const icons = { image: FileImage, video: FilePlay, audio: FileMusic, pdf: FileText, text: FileText, other: File };
 
-export function EntryTable({ bucket, prefix, entries, sizes, showsDeleted, selected, onSelect }: Props) {
+export function EntryTable({ bucket, prefix, entries, sizes, access, showsDeleted, selected, onSelect }: Props) {
   const all = entries.filter(({ deleted }) => !deleted).map(({ key }) => key);
   const writable = !snapshotOf(bucket);
   const allSelected = selected.length > 0 && selected.length === all.length;
@@ -44,8 +47,11 @@ export function EntryTable({ bucket, prefix, entries, sizes, showsDeleted, selec
       return (
         <a class="item row" href={href("objects", bucket, { prefix: key, deleted: showsDeleted ? "true" : "" })}>
           <Folder size={17} class="accent folder" />
-          <span class="name">{nameOf(key)}</span>
-          {deleted && <Badge>Deleted</Badge>}
+          <span class="row wrap">
+            <span class="name">{nameOf(key)}</span>
+            {deleted && <Badge>Deleted</Badge>}
+            <PublicBadge access={access} prefix={key} />
+          </span>
         </a>
       );
     }

@@ -2,6 +2,7 @@ import { ChevronRight, FolderDown, FolderPlus, FolderUp, Settings2, Upload } fro
 import { Fragment } from "preact";
 import { useRef } from "preact/hooks";
 import { may } from "../../api/caller";
+import type { PublicAccess } from "../../api/public";
 import { get, v1 } from "../../api/rest";
 import type { Bucket } from "../../api/types";
 import { uploadSafely } from "../../api/upload";
@@ -15,7 +16,7 @@ import { FormDialog } from "../../ui/FormDialog";
 import { PageHeader } from "../../ui/Layout";
 import { toast } from "../../ui/Toasts";
 import { describeUsage } from "../buckets/Backend";
-import { Sharing } from "../buckets/Sharing";
+import { PublicBadge, SharingButtons, usePublicAccess } from "../buckets/Sharing";
 import { snapshotOf } from "./address";
 import { DropZone } from "./DropZone";
 import { downloadFolder } from "./links";
@@ -26,6 +27,7 @@ export type Place = { bucket: string; prefix: string };
 
 export function Folder({ bucket, prefix }: Place) {
   const { data: details } = useQuery(bucket, (signal) => get<Bucket>(v1`/buckets/${bucket}`, signal), 15_000);
+  const access = usePublicAccess(bucket);
   const files = useRef<HTMLInputElement>(null);
   const folder = useRef<HTMLInputElement>(null);
   const usage = details?.usage;
@@ -54,7 +56,7 @@ export function Folder({ bucket, prefix }: Place) {
             <Settings2 size={16} /> Bucket settings
           </a>
         )}
-        <Sharing bucket={bucket} prefix={prefix} />
+        <SharingButtons bucket={bucket} prefix={prefix} access={access} />
         <Button icon={FolderDown} onClick={() => downloadFolder(bucket, prefix)}>
           Download as zip
         </Button>
@@ -75,7 +77,8 @@ export function Folder({ bucket, prefix }: Place) {
           bucket={bucket}
           prefix={prefix}
           versioned={details?.versioning !== "off"}
-          heading={<Breadcrumbs bucket={bucket} prefix={prefix} />}
+          access={access}
+          heading={<Breadcrumbs bucket={bucket} prefix={prefix} access={access} />}
         />
       </div>
       <DropZone bucket={bucket} prefix={prefix} />
@@ -99,7 +102,7 @@ export function SnapshotFolder({ bucket, prefix }: Place) {
   );
 }
 
-function Breadcrumbs({ bucket, prefix }: Place) {
+function Breadcrumbs({ bucket, prefix, access }: Place & { access?: PublicAccess }) {
   const parts = prefix.match(/[^/]*\/|[^/]+$/g) ?? [];
   return (
     <nav class="breadcrumbs grow" aria-label="Folder">
@@ -112,6 +115,7 @@ function Breadcrumbs({ bucket, prefix }: Place) {
           </a>
         </Fragment>
       ))}
+      <PublicBadge access={access} prefix={prefix} />
     </nav>
   );
 }

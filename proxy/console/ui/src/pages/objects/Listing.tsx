@@ -3,6 +3,7 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { hasStatus } from "../../api/errors";
 import { listObjects, measureFolder } from "../../api/objects";
+import type { PublicAccess } from "../../api/public";
 import type { StoredObject } from "../../api/types";
 import { route, setParameters, useSearch } from "../../app/router";
 import { count, plural, sentence, sizeWithSaving } from "../../lib/format";
@@ -57,8 +58,14 @@ async function loadPage({ bucket, prefix }: Place, view: View, signal: AbortSign
   return { entries, next };
 }
 
+interface Props extends Place {
+  versioned: boolean;
+  heading: ComponentChildren;
+  access?: PublicAccess;
+}
+
 /** One page of a folder. Only that page is loaded, so the size of the folder does not matter. */
-export function Listing({ versioned, heading, ...place }: Place & { versioned: boolean; heading: ComponentChildren }) {
+export function Listing({ versioned, heading, access, ...place }: Props) {
   const parameters = useStore(route).query;
   const [search, setSearch] = useSearch({ after: undefined, page: undefined });
   const view: View = { search, deleted: parameters.has("deleted"), after: parameters.get("after") ?? undefined };
@@ -133,6 +140,7 @@ export function Listing({ versioned, heading, ...place }: Place & { versioned: b
                 {...place}
                 entries={entries}
                 sizes={sizes.data}
+                access={access}
                 showsDeleted={view.deleted}
                 selected={chosen}
                 onSelect={setSelected}

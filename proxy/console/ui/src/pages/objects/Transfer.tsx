@@ -10,6 +10,7 @@ import type { Values } from "../../ui/Form";
 import { FormDialog } from "../../ui/FormDialog";
 import { useJobs } from "../jobs/follow";
 import { folderOf, snapshotOf } from "./address";
+import { useClosing } from "./closing";
 import { noticingInterruption } from "./interruption";
 
 interface Props {
@@ -70,21 +71,24 @@ async function copyFromSnapshot(source: ObjectRef, target: ObjectRef, signal: Ab
 export function Transfer({ source, rename, onDone }: Props) {
   const [progress, setProgress] = useState("");
   const jobs = useJobs();
+  const closing = useClosing(source.bucket, rename && isFolder(source) ? [source.key] : []);
   const verb = rename ? "Rename" : "Copy";
   const past = rename ? "Renamed" : "Copied";
 
-  async function transferFolder(target: ObjectRef, merge: boolean, signal: AbortSignal) {
-    if (!merge && (await listObjects(target.bucket, { prefix: target.key, limit: 1 }, signal)).objects.length > 0)
+  async function transferFolder(target: ObjectRef, form: Values, signal: AbortSignal) {
+    if (!form.has("merge") && (await listObjects(target.bucket, { prefix: target.key, limit: 1 }, signal)).objects.length > 0)
       throw new Error(`The folder “${target.key}” exists, so nothing was ${past.toLowerCase()}.`);
     if (snapshotOf(source.bucket)) return noticingInterruption(() => copyFromSnapshot(source, target, signal, setProgress));
     const body = { action: verb.toLowerCase(), prefix: source.key, to_bucket: target.bucket, to_prefix: target.key };
-    return jobs.run(v1`/buckets/${source.bucket}/bulk`, [body], past.toLowerCase(), signal);
+    const stillPublic = await closing.close(form, signal);
+    const result = await jobs.run(v1`/buckets/${source.bucket}/bulk`, [body], past.toLowerCase(), signal);
+    return { ...result, warnings: [...result.warnings, ...stillPublic] };
   }
 
   async function run(form: Values, signal: AbortSignal) {
     const target = targetOf(source, form);
     if (isFolder(source)) {
-      const result = await transferFolder(target, form.has("merge"), signal);
+      const result = await transferFolder(target, form, signal);
       return { ...result, done: `${past} ${plural(result.objects, "object")}.` };
     }
     await transferObject(rename ? renameObject : copyObject, source, target, signal);
@@ -100,6 +104,7 @@ export function Transfer({ source, rename, onDone }: Props) {
       {isFolder(source) && (
         <Check name="merge" label="Merge with an existing folder" help="An object whose new name exists stays where it is." />
       )}
+      {closing.choice}
       <p class="muted">
         The current version is copied with its metadata, tags and encryption, but without its ACL and lock.
         {rename &&

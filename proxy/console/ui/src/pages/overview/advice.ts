@@ -308,6 +308,13 @@ const rows: [phrases: string[], tone: Tone, cause: string, step: string, page?: 
     "Delete objects or old versions, or raise the quota.",
     "buckets",
   ],
+  [
+    ["the upgrade has kept the access"],
+    "warn",
+    "Some owners have access that no policy gives them",
+    "Confirm each owner with the ais command, or give the bucket to root.",
+    "buckets",
+  ],
   [["is doubtful"], "warn", "A policy or lifecycle rule is partly invalid", "Replace the policy or rule with a corrected one."],
   [["without effect"], "warn", "A policy allows more than it seems to", "Correct or remove the restriction that cannot match."],
   [

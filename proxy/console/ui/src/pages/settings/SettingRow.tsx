@@ -1,7 +1,7 @@
 import { Undo2 } from "lucide-preact";
 import { useId, useState } from "preact/hooks";
 import { may } from "../../api/caller";
-import { change } from "../../api/rest";
+import { Conflict, storedRecord } from "../../api/stored";
 import type { Schema } from "../../api/types";
 import { sentence } from "../../lib/format";
 import { refresh } from "../../lib/query";
@@ -13,35 +13,38 @@ export type Setting = Schema["Setting"];
 
 export function SettingRow({ setting, path, ofNode }: { setting: Setting; path: string; ofNode: boolean }) {
   const id = useId();
-  const [draft, setDraft] = useState<string>();
+  // A draft keeps the state at which the edit began, although the page goes on reading newer ones.
+  const [draft, setDraft] = useState<{ value: string; from: Setting }>();
   const [error, setError] = useState("");
   const { name } = setting;
   const own = setting.set && !setting.inherited;
   const changeable = may("ChangeConfig") && !setting.locked;
-  const edited = draft !== undefined && draft !== setting.value;
+  const edited = draft !== undefined && draft.value !== setting.value;
 
-  async function save(value: string | null) {
+  async function save(value: string | null, from: Setting) {
     try {
-      toastWarnings((await change("PATCH", path, { [name]: value })).warnings);
+      toastWarnings((await storedRecord(path, from).write("PATCH", { [name]: value })).warnings);
       toast(
         `${name} was ${value === null ? "reset" : "saved"}.${setting.at_start ? " It takes effect when a node restarts." : ""}`,
       );
       edit(undefined);
-      refresh();
     } catch (caught) {
-      setError(sentence((caught as Error).message));
+      const overtaken = caught instanceof Conflict;
+      if (overtaken) setDraft(undefined);
+      setError(overtaken ? "Someone else has changed this, so nothing was saved." : sentence((caught as Error).message));
     }
+    refresh();
     document.getElementById(id)?.focus();
   }
 
   function edit(value: string | undefined) {
-    setDraft(value);
+    setDraft(value === undefined || value === setting.value ? undefined : { value, from: draft?.from ?? setting });
     setError("");
   }
 
   const control = {
     id,
-    value: draft ?? setting.value,
+    value: draft?.value ?? setting.value,
     disabled: !changeable,
     "aria-describedby": id + "-help",
     "aria-invalid": !!error,
@@ -52,7 +55,7 @@ export function SettingRow({ setting, path, ofNode }: { setting: Setting; path: 
       aria-label={`Setting ${name}`}
       onSubmit={(event) => {
         event.preventDefault();
-        if (edited) void save(draft);
+        if (edited) void save(draft.value, draft.from);
       }}
     >
       <div>
@@ -93,7 +96,7 @@ export function SettingRow({ setting, path, ofNode }: { setting: Setting; path: 
             <IconButton
               icon={Undo2}
               label={ofNode ? "Use the cluster's value" : "Reset to the default"}
-              onClick={() => save(null)}
+              onClick={() => save(null, setting)}
             />
           )}
         </div>

@@ -16,7 +16,7 @@ export function Settings() {
   const [search, setSearch] = useSearch();
   const [onlyChanged, setOnlyChanged] = useParameter("changed");
   const path = node ? v1`/nodes/${node}/config` : v1`/config`;
-  const query = useQuery(path, (signal) => get<Schema["Settings"]>(path, signal));
+  const query = useQuery(path, (signal) => get<Schema["Settings"]>(path, signal), 15_000);
   const map = useQuery("map", (signal) => get<Schema["Map"]>(v1`/cluster/map`, signal));
   const matches = (s: Setting) =>
     (!node || s.scope === "node") &&
@@ -47,7 +47,7 @@ export function Settings() {
                 {shown
                   .filter((s) => sectionOf(s) === section)
                   .map((s) => (
-                    <SettingRow key={s.name} setting={s} path={path} ofNode={!!node} />
+                    <SettingRow key={path + s.name} setting={s} path={path} ofNode={!!node} />
                   ))}
               </div>
             </Card>
