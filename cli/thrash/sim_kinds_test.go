@@ -104,6 +104,8 @@ func stepKinds() []stepKind {
 		{nemesisJoin, classNode, 2, true, (*fault).join},
 		{"leave-with-remnant", classNode, 0, false, (*fault).leaveWithRemnant},
 		{"outlive-peers", classNode, 0, false, (*fault).outlivePeers},
+		{"restore-export", classNode, 0, false, (*fault).restoreExport},
+		{"trial-restore", classNode, 0, false, (*fault).startTrial},
 		{nemesisMaintenance, classNode, 2, true, (*fault).maintain},
 		{nemesisPrimary, classNode, 1, false, (*fault).movePrimary},
 		{nemesisPolicy, classNode, 3, false, (*fault).changePolicy},

@@ -78,21 +78,25 @@ func (s *server) addBay() {
 }
 
 func (s *server) config() node.Config {
+	var others []string
+	for _, other := range except(s.world.servers, s) {
+		others = append(others, other.public())
+	}
+	return s.configAt(s.public(), others)
+}
+
+func (s *server) configAt(public string, join []string) node.Config {
 	f := s.world.fleet
 	c := node.Default()
 	c.Dir = stateDir
 	c.Memory = memoryBytes
 	c.Zone = s.zone()
-	c.Listen = s.public()
+	c.Listen = public
 	c.Secret = f.joining
 	c.MetricsToken = f.joining
 	c.RootAccessKey = f.access
 	c.RootSecretKey = f.secret
-	for _, other := range s.world.servers {
-		if other != s {
-			c.Join = append(c.Join, other.public())
-		}
-	}
+	c.Join = join
 	if s.gateway {
 		c.Roles = ais.RoleProxy
 	}
