@@ -3731,6 +3731,8 @@ components:
         missed_shards: {type: integer, format: int64, description: The shards among them. A missing shard counts for every disk that may have held it.}
         doubted: {type: integer, format: int64, description: "Slots in which damage may have hidden keys, until they are restored or the loss is accepted."}
         waiting_bytes: {type: integer, format: int64, description: "The part of `used` in emptied files that stay for a copy of the node that may be under way."}
+        waits_ended_from: {type: string, format: date-time, description: "A copy of the node that ran at any time from then to `waits_ended_to` may be incomplete, because emptied files were removed early."}
+        waits_ended_to: {type: string, format: date-time, description: "The end of that period. Both are absent a day later."}
         lacks: {type: string, description: "What the copy lacked from which the disk was restored, until the loss is accepted."}
         inspection: {$ref: "#/components/schemas/Inspection"}
         full: {type: boolean, description: Writes are refused for lack of space.}

@@ -7,6 +7,16 @@ import (
 	"github.com/ais/ais/mountpath/shard"
 )
 
+// ShardDisks returns the mountpaths that should serve.
+func (s *Set) ShardDisks() (all []shard.Disk) {
+	for _, p := range s.Paths() {
+		if p.State().Readable() {
+			all = append(all, shard.Disk{FS: p.FS, Dir: p.Data()})
+		}
+	}
+	return all
+}
+
 // HasSet reports whether the mountpaths have the files of enough shards to read a coded set. A mountpath that should
 // serve and cannot be asked may have any.
 func (s *Set) HasSet(set ais.SetID) bool {

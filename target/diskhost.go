@@ -6,6 +6,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/mountpath/shard"
 	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/claims"
 	"github.com/ais/ais/target/internal/diskset"
@@ -61,9 +62,16 @@ func (h diskHost) StoreOptions(m *mount) volume.Options {
 		Witness: m.Path.IdentityFile(),
 		Space:   m.Path.Space, Clock: t.clock, Slot: t.slotOf, Copies: func(b ais.BucketID) uint8 { return uint8(t.opt.Copies(b)) },
 		MapVersion: madeAt, Shards: t.opt.Shards, Hot: t.opt.Hot, Retains: t.retains, DeferShards: true,
-		Coded:      t.opt.Coded,
-		Alone:      func() bool { return len(t.cluster.Load().Nodes()) == 1 },
-		HasSet:     t.opt.Disks.HasSet,
+		Coded:  t.opt.Coded,
+		Alone:  func() bool { return len(t.cluster.Load().Nodes()) == 1 },
+		HasSet: t.opt.Disks.HasSet,
+		Disks:  t.opt.Disks.ShardDisks,
+		ShardFolder: func() *shard.Folder {
+			if t.opt.ShardFolder == nil {
+				return nil
+			}
+			return t.opt.ShardFolder(m.Path.ID)
+		},
 		Compressed: t.opt.Compressed,
 		CopiesAt:   func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(t.opt.copiesAt(b, v)) },
 		SlowShards: func() bool { return t.opt.Disks.Arrangement().ClosedToShards(m.Path) },

@@ -20,7 +20,7 @@ func (t *Target) openStored(ctx context.Context, o *operation, v *ais.VersionID)
 	r, err := o.lead.Open(o.bucket.ID, o.name, v)
 	switch {
 	case ais.IsKind(err, ais.Corrupt):
-		return t.openIntact(ctx, o, v, err)
+		return t.openIntact(ctx, o, v, untilAccepted(o.lead, err))
 	case err != nil:
 		return nil, err
 	case r.Inline() == nil && r.Object().Size > 0 && t.disks.Config().VerifyGet:
@@ -35,11 +35,19 @@ func (t *Target) statStored(ctx context.Context, o *operation, v *ais.VersionID)
 	if !ais.IsKind(err, ais.Corrupt) {
 		return object, err
 	}
-	r, err := t.openIntact(ctx, o, v, err)
+	r, err := t.openIntact(ctx, o, v, untilAccepted(o.lead, err))
 	if err != nil {
 		return nil, err
 	}
 	return r.Object(), r.Close()
+}
+
+// untilAccepted makes damage Unavailable while a store is an incomplete copy: a better one may have the bytes.
+func untilAccepted(store *volume.Store, damage error) error {
+	if store.Shortfall() == nil {
+		return damage
+	}
+	return ais.Errorf(ais.Unavailable, "the disk was restored from an incomplete copy: %v", damage)
 }
 
 // openIntact opens another copy of a version that the lead store cannot open. It returns damage if there is none.
@@ -214,6 +222,7 @@ func (r *fallbackReader) WriteRange(ctx context.Context, w io.Writer, offset, si
 	if !ais.IsKind(err, ais.Corrupt) {
 		return err
 	}
+	err = untilAccepted(r.o.lead, err)
 	r.t.healReadLater(r.o)
 	sources := r.t.sourcesOf(r.o, uint8(r.o.copies))
 	if len(sources) == 0 {

@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/mountpath/shard"
 	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/pacing"
 )
@@ -60,6 +61,8 @@ type Options struct {
 	// Shards reads what is packed. Hot is as in volume.Options.
 	Shards volume.Shards
 	Hot    func(ais.BucketID, ais.SetID) bool
+	// ShardFolder is volume.Options.ShardFolder for each mountpath.
+	ShardFolder func(ais.MountpathID) *shard.Folder
 	// Coded is volume.Options.Coded.
 	Coded func(ais.BucketID) bool
 	// Compressed is volume.Options.Compressed.
@@ -112,7 +115,7 @@ type Options struct {
 }
 
 // optionalFields are the fields of Options that may be nil.
-func optionalFields() []string { return []string{"Index", "Memory", "Now"} }
+func optionalFields() []string { return []string{"Index", "Memory", "Now", "ShardFolder"} }
 
 // validate names the required fields that are nil. It visits all fields, so a new one is required by default.
 func (o *Options) validate() error {

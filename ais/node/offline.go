@@ -81,6 +81,7 @@ func (n *node) useStore(ctx context.Context, i int, view *control.View, clock *v
 		Witness:  p.IdentityFile(),
 		Alone:    func() bool { return len(view.Map().Nodes()) == 1 },
 		HasSet:   n.dir.Disks.HasSet,
+		Disks:    n.dir.Disks.ShardDisks,
 		Slot:     func(b ais.BucketID, name string) ais.Slot { return cmap.SlotOf(seed, b, name) },
 		Copies:   func(b ais.BucketID) uint8 { return uint8(view.CopiesAt(b, view.Map().Version())) },
 		CopiesAt: func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(view.CopiesAt(b, v)) },

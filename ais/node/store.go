@@ -8,7 +8,9 @@ import (
 	"github.com/ais/ais/ais/diskservice"
 	"github.com/ais/ais/ais/mapsync"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/mountpath/shard"
 	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target"
 	"github.com/ais/ais/target/pacing"
@@ -67,6 +69,12 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 		Reopens: func(p *mountpath.Path, status *target.Reopening) {
 			n.disks.NoteReopening(p, status)
 			n.replica.StandingChanged()
+		},
+		ShardFolder: func(id ais.MountpathID) *shard.Folder {
+			if n.state.View().Level() < feature.ShardInventory {
+				return nil
+			}
+			return n.shards.Sets.Folder(id)
 		},
 		Returned:   n.standing.Restores.Returned,
 		Shards:     n.shards.Reader(context.WithoutCancel(ctx)),

@@ -281,6 +281,10 @@ type Mountpath struct {
 	Doubted int64 `json:"doubted,omitempty"`
 	// WaitingBytes is the part of Used in emptied files that stay for a copy of the node that may be under way.
 	WaitingBytes int64 `json:"waiting_bytes,omitempty"`
+	// A copy of the node that ran at any time from WaitsEndedFrom to WaitsEndedTo may be incomplete, because emptied
+	// files were removed early. They are nil a day later.
+	WaitsEndedFrom *time.Time `json:"waits_ended_from,omitempty"`
+	WaitsEndedTo   *time.Time `json:"waits_ended_to,omitempty"`
 	// Lacks says what the copy lacked from which the disk was restored, until the loss is accepted.
 	Lacks string `json:"lacks,omitempty"`
 	// Inspection is nil where the mountpath does not serve.

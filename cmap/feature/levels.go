@@ -36,3 +36,6 @@ const (
 	LapsingOwnership = 17 // owning a bucket gives access only with s3:CreateBucket, or if the bucket was assigned
 	CreationKey      = 17 // a bucket policy can have the condition key s3:ObjectCreationOperation
 )
+
+// ShardInventory lets the only node of a cluster list its shards for a live copy. Release 0.7.0 would let the lists become outdated.
+const ShardInventory = 17

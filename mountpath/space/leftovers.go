@@ -24,6 +24,7 @@ const (
 // way. The next process finds such a file as if its removal had been lost, and gives it up again.
 type leftovers struct {
 	accepts atomic.Bool
+	refused atomic.Bool // since the last call of RefusedLeftovers
 	bytes   atomic.Int64
 
 	mu      sync.Mutex // held while files are removed
@@ -43,12 +44,14 @@ type leftover struct {
 func (a *Account) Leave(name string, size func() int64) bool {
 	l := &a.leftovers
 	if !l.accepts.Load() {
+		l.refused.Store(true)
 		return false
 	}
 	bytes := size()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if !l.accepts.Load() {
+		l.refused.Store(true)
 		return false
 	}
 	l.bytes.Add(bytes - l.files[name].bytes)
@@ -56,6 +59,9 @@ func (a *Account) Leave(name string, size func() int64) bool {
 	l.unsaved = true
 	return true
 }
+
+// RefusedLeftovers reports whether Leave has returned false since the last call.
+func (a *Account) RefusedLeftovers() bool { return a.leftovers.refused.Swap(false) }
 
 // TakeBack must precede the writing of a file that may be a leftover.
 func (a *Account) TakeBack(name string) {

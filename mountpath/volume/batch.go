@@ -269,9 +269,6 @@ func (b *batch) mergeEntry(slot ais.Slot, bucket ais.BucketID, name string, e ro
 			}
 			return b.dropWrites(writes, &x)
 		}
-		if x.Shadows > 0 || c == 0 {
-			b.s.keepForCopies(x.Place)
-		}
 		e.Shadows = x.Shadows + b.s.shade(x.Place)
 		b.unlive(x.Place, x.Kind == rowTomb)
 		b.removeEntry(slot, bucket, name, &x)

@@ -130,7 +130,6 @@ func (b *batch) take(x *taken, held bool) error {
 		return b.apply(rec, &x.meta, nil, x.at, x.copies, nil)
 	}
 	if s.prefers(x.at, old.Place) {
-		s.keepForCopies(old.Place)
 		old.Shadows += s.shade(old.Place)
 		b.unlive(old.Place, false)
 		b.enlive(x.at, false, rec.Modified)
@@ -156,7 +155,6 @@ func (b *batch) takeExtent(x *taken, held bool) error {
 	if old.PayloadHash != rec.PayloadHash || !b.s.prefers(x.at, old.Place) {
 		return nil
 	}
-	b.s.keepForCopies(old.Place)
 	b.unlive(old.Place, false)
 	b.enlive(x.at, false, ais.Stamp{})
 	old.Place = x.at

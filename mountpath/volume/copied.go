@@ -23,29 +23,34 @@ import (
 //   - Volumes that were emptied before the horizon are removed: the tombstones of their records may be gone.
 //   - A volume that is newer than the listing, or has a stub that explains its removal, is not missing.
 //   - A coded set with too few shards gives way to any other location, also to a shard that was released meanwhile.
-//   - An object that was written or deleted meanwhile may lack bytes. It is dropped, and such an upload is aborted.
+//   - An object that was written meanwhile may lack bytes. The store then goes back to before it: see rollback.go.
 //
-// Whatever else a copy lacks is lost. The store reports that until an operator accepts it, and serves the rest.
+// Whatever else a copy lacks is lost, and is reported. A lost volume puts all keys in doubt, until other disks have
+// supplied them or an operator accepts the loss. An object whose bytes are lost keeps its key, and fails to be read.
 
 // lackingName is the file that says what a copy has lost.
 const lackingName = "lacking"
 
 // copyState is what recovery knows of a store that is a copy. It changes only while the store opens, except for
-// unfinished and incomplete, which are the keeper's, and lacking.
+// unfinished, which is the keeper's, and lacking.
 type copyState struct {
 	unfinished bool // it is a copy, and a start would still have to treat it as one
 	live       bool
 	inventory  inventory
 	horizon    ais.LSN
 	absent     map[ais.SetID]bool // for the sets that location lists name
-	incomplete []Item
 	lacking    atomic.Pointer[Shortfall]
+}
+
+// lacks reports whether some damage is a volume, or its end, that a copy should have had.
+func (c *copyState) lacks(f *file, at damage) bool {
+	return c.unfinished && (f.missing.Load() || at.to > f.size)
 }
 
 // Shortfall is what a copy should have had.
 type Shortfall struct {
 	Volumes []ais.VolumeID `json:"volumes"` // missing or too short
-	Objects int64          `json:"objects"` // whose coded sets are missing
+	Objects int64          `json:"objects"` // that lack bytes, although their volumes are there
 }
 
 // Describe returns a phrase for people, or "" for nil.
@@ -55,7 +60,7 @@ func (l *Shortfall) Describe() string {
 	case l == nil:
 		return ""
 	case l.Objects > 0:
-		return "the shards of " + plural.Of(l.Objects, "object")
+		return "the data of " + plural.Of(l.Objects, "object")
 	case len(l.Volumes) == 0:
 		return "some data"
 	}
@@ -168,8 +173,8 @@ func (s *Store) lostInCopy(listed []ais.VolumeID) []ais.VolumeID {
 	})
 }
 
-// listIsCurrent reports whether the newest list of volumes in a live copy is no older than the copy. Otherwise a later
-// one may have been in a volume that went without a wait, and this one may name volumes whose stubs have expired.
+// listIsCurrent reports whether the newest list of volumes in a live copy is no older than the copy. Under release
+// 0.7.0 a later one may have been in a volume that went without a wait, and this one may name volumes whose stubs have expired.
 func (s *Store) listIsCurrent(newest ais.VolumeID) bool {
 	if slices.ContainsFunc(s.facts.List().Volumes, func(id ais.VolumeID) bool { return id > newest }) {
 		return true
@@ -230,8 +235,8 @@ func (r *replayer) takeLateNotices() (late []found) {
 	return late
 }
 
-// judgeCopy ends the recovery of a copy. It finds what is lost, and what is merely incomplete.
-func (s *Store) judgeCopy() error {
+// judgeCopy ends the recovery of a copy. It finds what is lost, or fails with errRolledBack.
+func (s *Store) judgeCopy(ctx context.Context) error {
 	c := &s.copied
 	if !c.unfinished {
 		return nil
@@ -247,76 +252,19 @@ func (s *Store) judgeCopy() error {
 			lacking.Volumes = append(lacking.Volumes, f.id)
 		}
 	}
-	if c.live && len(lacking.Volumes) == 0 { // otherwise reads and inspections name each object that lacks bytes
+	if c.live {
 		var err error
-		if lacking.Objects, err = s.findIncomplete(); err != nil {
+		lacking.Objects, err = newRollback(s, len(lacking.Volumes) > 0).run(ctx)
+		if err != nil {
 			return err
 		}
 	}
 	if len(lacking.Volumes) == 0 && lacking.Objects == 0 {
 		return nil
 	}
-	s.opt.Logger.Error("this copy of a mountpath lacks data", "mountpath", s.opt.Mountpath, "volumes", lacking.Volumes, "coded_objects", lacking.Objects)
+	s.opt.Logger.Error("this copy of a mountpath lacks data", "mountpath", s.opt.Mountpath, "volumes", lacking.Volumes, "objects", lacking.Objects)
 	c.lacking.Store(&lacking)
 	return s.writeFile(s.lackingFile(), encodeChecked(lacking))
-}
-
-// findIncomplete lists the items whose bytes the copy cannot be expected to have, and counts the others that lack some.
-// Shards tell nothing of when they were listed, so an object in a missing set is judged by its age.
-func (s *Store) findIncomplete() (lost int64, err error) {
-	type dated struct {
-		item Item
-		unix int64
-	}
-	var coded []dated
-	var newest int64
-	err = s.forRange([]byte{spaceLog}, []byte{spaceLog + 1}, func(_, v []byte) error {
-		l, ok, err := s.loggedAt(s.db, v)
-		if err != nil || !ok {
-			return err
-		}
-		newest = max(newest, l.row.ModifiedUnix)
-		lacksExtent, lacksSet, err := s.missingBytesOf(&l)
-		switch {
-		case lacksExtent || lacksSet && l.kind == logPart:
-			s.copied.incomplete = append(s.copied.incomplete, l.item())
-		case lacksSet:
-			coded = append(coded, dated{l.item(), l.row.ModifiedUnix})
-		}
-		return err
-	})
-	for _, x := range coded {
-		if newest-x.unix > s.config.Load().CopyWait.Milliseconds() {
-			lost++
-		} else {
-			s.copied.incomplete = append(s.copied.incomplete, x.item)
-		}
-	}
-	return lost, err
-}
-
-// missingBytesOf says whether the index lacks an extent of a row, and whether any of its bytes are in an absent set.
-func (s *Store) missingBytesOf(l *logged) (lacksExtent, lacksSet bool, err error) {
-	var writes []writeOf
-	switch {
-	case l.kind == logUpload || l.kind == logClosed:
-	case l.kind == logPart:
-		writes = []writeOf{{l.part.Write, extentsOf(l.part.Size)}}
-	case l.row.Kind == rowCommit:
-		writes, _ = s.writesOf(&l.row) // a list that cannot be read is damage
-	default:
-		lacksSet = s.inAbsentSet(l.row.Place)
-	}
-	for _, w := range writes {
-		for sequence := range w.Extents {
-			x, ok, err := s.extentAt(s.db, w.ID, sequence)
-			if err != nil || !ok {
-				return err == nil, false, err
-			}
-			lacksSet = lacksSet || s.inAbsentSet(x.Place)
-		}
-	}
-	return false, lacksSet, nil
 }
 
 // finishCopy makes the store an original: it writes what keeps a later recovery from finding the same gaps.
@@ -325,34 +273,12 @@ func (s *Store) finishCopy() error {
 	if !c.unfinished {
 		return nil
 	}
-	for i := range c.incomplete {
-		if err := s.dropIncomplete(s.stopping, &c.incomplete[i]); err != nil {
-			return err
-		}
-	}
 	if c.live {
 		if err := s.writeVolumeList(); err != nil {
 			return err
 		}
+		s.inventory.adoptShardLists(s)
 	}
-	c.incomplete = nil
 	c.unfinished = false
 	return s.renewOrigin(false)
-}
-
-func (s *Store) dropIncomplete(ctx context.Context, it *Item) error {
-	s.opt.Logger.Warn("dropping an object or upload that changed while it was copied", "mountpath", s.opt.Mountpath, "bucket", it.Bucket, "key", it.Name)
-	if it.Kind != ItemPart {
-		return s.DropVersion(ctx, *it, nil)
-	}
-	t, err := s.Begin(ctx, it.Bucket, it.Name)
-	if err != nil {
-		return err
-	}
-	defer t.End()
-	u, ok, err := s.uploadAt(s.db, it.Upload)
-	if err != nil || !ok || u.State == uploadCompleted || u.State == uploadAborted {
-		return s.readError(err)
-	}
-	return s.closeUpload(t, it.Upload, nil)
 }

@@ -182,7 +182,7 @@ func (c *script) churn(h history) {
 	c.must(errors.Join(c.s.reap(c.ctx), c.s.removeRetired(), c.upkeep()))
 }
 
-// wantOneOf checks every key against its history. Only one that has changed may be absent without reason.
+// wantOneOf checks every key against its history.
 func (c *script) wantOneOf(h history, when string) {
 	c.t.Helper()
 	if len(c.damage) > 0 || c.s.Shortfall() != nil || c.s.Doubts().Count() > 0 {
@@ -194,14 +194,14 @@ func (c *script) wantOneOf(h history, when string) {
 			c.t.Fatalf("%s: %s: %v", when, name, err)
 		}
 		known := slices.ContainsFunc(values, func(value []byte) bool { return bytes.Equal(value, got) })
-		if !known && (got != nil || len(values) == 1) {
+		if !known {
 			c.t.Fatalf("%s: %s has %d bytes, which is none of the %d values that it had during the copy", when, name, len(got), len(values))
 		}
 	}
 	c.must(c.s.checkAccount())
 }
 
-func TestCopiesOfARunningStoreHaveAllThatDidNotChange(t *testing.T) {
+func TestCopiesOfARunningStoreHaveEachKeyAsItOnceWas(t *testing.T) {
 	seeds := uint64(5)
 	if os.Getenv(longVariable) != "" {
 		seeds = 50
@@ -283,27 +283,112 @@ func TestAnEmptiedVolumeWaitsTwelveHoursAcrossRestarts(t *testing.T) {
 	if got := c.s.Stats().Waiting; got != 0 || c.fullVolumes() != len(c.s.fileList()) {
 		t.Errorf("after the wait: %d bytes wait, and %d files are left of %d volumes", got, c.fullVolumes(), len(c.s.fileList()))
 	}
+	if got := c.s.Stats().EarlyEnds; got != (EarlyEnds{}) {
+		t.Errorf("the wait has ended early: %+v", got)
+	}
 	c.hasCoded()
 }
 
-func TestAVolumeWithoutLiveRecordsGoesAtOnce(t *testing.T) {
+// takeFile copies one file that the listing has.
+func (k *fileCopy) takeFile(name string) { k.take(slices.Index(k.todo, name)) }
+
+func TestACopyGoesBackToBeforeAnObjectWithoutBytes(t *testing.T) {
 	c := newLoneScript(t, 1)
-	c.must(c.sealOpen(true)) // it has the system records of a new store
+	c.put("dump", noise(1, 300_000))
+	c.put("inbox", noise(2, 300_000))
+	large := c.s.file(c.payloadPlaceOf("dump").Volume)
+	c.must(c.upkeep())
+	k := c.beginCopy().list()
+	k.takeFile(large.path)
+	c.put("early", noise(3, 100))
+	for seed := range uint64(3) {
+		c.put("dump", noise(4+seed, 300_000))
+	}
+	c.put("done", noise(2, 300_000))
+	c.delete("inbox")
+
+	restored := k.finish().restore()
+	want := history{"dump": {noise(1, 300_000)}, "inbox": {noise(2, 300_000)}, "early": {noise(3, 100)}, "done": {nil}}
+	restored.wantOneOf(want, "restored")
+	restored.again(true, true)
+	restored.wantOneOf(want, "restored and rebuilt")
+}
+
+func TestAVolumeWithoutLiveRecordsWaitsToo(t *testing.T) {
+	c := newLoneScript(t, 1)
 	c.put("small", noise(1, 3000))
 	c.put("large", noise(2, 300_000))
-	dead := []ais.VolumeID{c.placeOf("small").Volume, c.payloadPlaceOf("large").Volume}
-	k := c.beginCopy().list()
 	c.must(c.sealOpen(true))
-	c.delete("small")
-	c.delete("large")
+	k := c.beginCopy().list()
+	c.put("large", noise(4, 300_000))
+	c.put("small", noise(3, 3000))
+	c.vacuumDirty(always)
+	k.finish().restore().wantOneOf(history{"small": {noise(1, 3000)}, "large": {noise(2, 300_000)}}, "restored")
+}
+
+// The new name is in a volume that the listing lacks, and vacuum moves the tombstone of the old one to a volume that it has.
+func TestACopyIgnoresWhatVacuumHasMovedFromLaterVolumes(t *testing.T) {
+	c := halfDead(t)
+	c.vacuumDirty(always)
+	small := c.s.small.current
+	c.s.endAll([]*file{small})
+	c.s.small.current = nil
 	c.must(c.upkeep())
-	for _, f := range c.s.filesOf(dead) {
-		c.vacuum(f)
+	k := c.beginCopy().list()
+
+	renameAlone := func(step func()) *file {
+		step()
+		f := c.s.small.current
+		c.s.endAll([]*file{f})
+		c.s.small.current = nil
+		c.must(c.upkeep())
+		return f
 	}
-	if left := c.s.filesOf(dead); len(left) > 0 {
-		t.Errorf("volume %s stays", left[0].id)
+	renameAlone(func() { c.put("renamed", noise(1, 3000)) })
+	c.must(c.s.vacuum(c.ctx, renameAlone(func() { c.delete("small") })))
+	k.finish().restore().wantOneOf(history{"small": {noise(1, 3000)}, "renamed": {nil}}, "restored")
+}
+
+func TestDamageToOldBytesTakesNoCopyBack(t *testing.T) {
+	c := newLoneScript(t, 1)
+	c.put("damaged", noise(1, 300_000))
+	c.put("later", noise(2, 300_000))
+	at := c.payloadPlaceOf("damaged")
+	c.pass(0)
+	c.pass(renewQuiet)
+	k := c.beginCopy().finish()
+	c.must(k.to.Corrupt(c.s.file(at.Volume).path, at.Off, 1))
+	restored := k.restore()
+	restored.has("later", noise(2, 300_000))
+	_, err := readObject(restored.s, plainBucket, "damaged", nil)
+	if lacking := restored.s.Shortfall(); err == nil || ais.IsKind(err, ais.NotFound) || lacking == nil || lacking.Objects != 1 {
+		t.Errorf("got the error %v and %+v, want a failed read and one lost object", err, lacking)
 	}
-	k.finish().restore().wantOneOf(history{"small": {nil}, "large": {nil}}, "restored")
+}
+
+func TestASlowCopyFindsAnInventory(t *testing.T) {
+	c := newLoneScript(t, 1)
+	minute := func() {
+		c.put("k", noise(1, 100))
+		c.pass(time.Minute.Milliseconds())
+	}
+	for range 15 {
+		minute()
+	}
+	listed := c.now
+	k := c.beginCopy().list()
+	for range 11 {
+		c.pass(time.Hour.Milliseconds())
+		minute()
+	}
+	if found := k.finish().restore().s.copied.inventory; listed-found.Unix > (11 * time.Minute).Milliseconds() {
+		t.Errorf("the copy's inventory is %d ms older than its listing", listed-found.Unix)
+	}
+	c.pass(copyTime.Milliseconds())
+	minute()
+	if n := len(c.s.inventory.versions); n > 3 {
+		t.Errorf("%d versions are left after the wait", n)
+	}
 }
 
 func TestTombstonesLeaveWhileVolumesWait(t *testing.T) {
@@ -336,6 +421,15 @@ func TestWhatEndsTheWait(t *testing.T) {
 			c.pass(0)
 			if got := c.s.Stats().Waiting; got != 0 || c.fullVolumes() != len(c.s.fileList()) {
 				t.Errorf("%d bytes wait", got)
+			}
+			ended := c.now
+			c.again(false, false)
+			if got := c.s.Stats().EarlyEnds; c.alone && (got.From != ended || got.To != ended) {
+				t.Errorf("after a restart: got %+v, want an early end at %d", got, ended)
+			}
+			c.pass(earlyEndsShown.Milliseconds())
+			if got := c.s.Stats().EarlyEnds; got != (EarlyEnds{}) {
+				t.Errorf("a day later: got %+v", got)
 			}
 		})
 	}
@@ -398,11 +492,11 @@ func TestACopyThatLacksOlderDataSaysSo(t *testing.T) {
 			c.must(err)
 			restored.s = s
 			restored.run()
-			if got := s.Shortfall(); got == nil || !slices.Contains(got.Volumes, lost.id) || s.Doubts().Count() > 0 {
-				t.Fatalf("got %+v and %d slots in doubt, want the loss of volume %s and no refusal", got, s.Doubts().Count(), lost.id)
+			if got := s.Shortfall(); got == nil || !slices.Contains(got.Volumes, lost.id) || !s.Doubts().Key(plainBucket, "small") {
+				t.Fatalf("got %+v and %d slots in doubt, want the loss of volume %s and all keys in doubt", got, s.Doubts().Count(), lost.id)
 			}
 			restored.has("new", noise(4, 100))
-			c.must(s.AcceptShortfall())
+			c.must(s.DropDoubts())
 			if _, err := restored.mem.Stat(s.lackingFile()); s.Shortfall() != nil || err == nil {
 				t.Error("the loss is still reported")
 			}

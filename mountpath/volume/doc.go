@@ -52,7 +52,7 @@
 // or missing: else a rebuild could find an old record of the key, and nothing that says it is deleted.
 //
 // The only node of a cluster can be copied file by file while it runs: emptied files wait (waiting.go), and recovery
-// recognizes the copy (inventory.go, copied.go).
+// recognizes the copy (inventory.go, copied.go) and takes it back to a moment of which it has everything (rollback.go).
 //
 // # What is in memory
 //

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -25,7 +26,7 @@ import (
 // Extents hide no key. Nor is a key in doubt whose record arrived after the damaged ones: if a volume holds A, B, a gap, C
 // and D, then C and D are certain, but the gap may have replaced A and B.
 //
-// A missing or short file causes no doubt, because a copy of a running server has those too.
+// In a copy, a volume that is missing or too short puts all keys in doubt, unless the index says what it held.
 
 // doubtsName is the file that keeps the doubts, as a line of JSON and its checksum.
 const doubtsName = "doubts"
@@ -38,6 +39,8 @@ type doubt struct {
 	Before ais.LSN      `json:"before"` // a record with a higher LSN arrived after those that were there
 	Slots  []byte       `json:"slots"`  // ais.SlotSet.AppendTo
 	Keys   []doubtedKey `json:"keys"`   // nil: any key of the slots
+	// Supplied has bit c if other disks have these slots for the buckets with c copies.
+	Supplied uint32 `json:"supplied,omitempty"`
 
 	slots *ais.SlotSet
 }
@@ -76,16 +79,64 @@ func (t *doubtTable) keep(all []doubt) {
 type Doubts struct {
 	s *Store
 	*keptDoubts
+	anySlot bool
+}
+
+// InAnySlot returns the doubts for a caller whose Options.Slot may be wrong.
+func (d Doubts) InAnySlot() Doubts {
+	d.anySlot = true
+	return d
 }
 
 // Doubts returns the doubts as they are now. They outlast restarts, until DropDoubts.
-func (s *Store) Doubts() Doubts { return Doubts{s, s.doubts.kept.Load()} }
+func (s *Store) Doubts() Doubts { return Doubts{s: s, keptDoubts: s.doubts.kept.Load()} }
 
 // Count returns the number of slots with keys in doubt.
 func (d Doubts) Count() int { return d.count }
 
 // Has reports whether a slot has keys in doubt.
 func (d Doubts) Has(slot ais.Slot) bool { return d.slots.Has(slot) }
+
+// Counts returns a set with bit c if a slot has keys in doubt in the buckets with c copies.
+func (d Doubts) Counts(slot ais.Slot) (counts uint32) {
+	for i := range d.all {
+		if d.all[i].slots.Has(slot) {
+			counts |= ^d.all[i].Supplied
+		}
+	}
+	return counts
+}
+
+// Narrow durably ends the doubts of each slot for a set of copy counts, and all of them if that has every count in use.
+func (d Doubts) Narrow(inUse uint32, supplied map[ais.Slot]uint32) error {
+	var all []doubt
+	for _, whole := range d.all {
+		parts := map[uint32]*ais.SlotSet{}
+		for slot := range whole.slots.All() {
+			counts := (whole.Supplied | supplied[slot]) & inUse
+			if parts[counts] == nil {
+				parts[counts] = &ais.SlotSet{}
+			}
+			parts[counts].Add(slot)
+		}
+		delete(parts, inUse)
+		for _, counts := range slices.Sorted(maps.Keys(parts)) {
+			part := whole
+			part.Supplied = counts
+			part.slots = parts[counts]
+			part.Slots = part.slots.AppendTo(nil)
+			all = append(all, part)
+		}
+	}
+	if len(all) == 0 {
+		return d.s.DropDoubts()
+	}
+	if err := d.s.writeFile(d.s.doubtsFile(), encodeChecked(all)); err != nil {
+		return d.s.diskError(err)
+	}
+	d.s.doubts.keep(all)
+	return nil
+}
 
 // Under reports whether a key of a slot that begins with a prefix is in doubt.
 func (d Doubts) Under(slot ais.Slot, bucket ais.BucketID, prefix string) bool {
@@ -153,7 +204,7 @@ func (d Doubts) lastOf(bucket ais.BucketID, name string) ais.LSN {
 // last returns the highest doubt.Before that applies to some keys, or 0 if none does.
 func (d Doubts) last(slot ais.Slot, match func(doubtedKey) bool) (last ais.LSN) {
 	for _, x := range d.all {
-		if x.slots.Has(slot) && (x.Keys == nil || slices.ContainsFunc(x.Keys, match)) {
+		if (d.anySlot || x.slots.Has(slot)) && (x.Keys == nil || slices.ContainsFunc(x.Keys, match)) {
 			last = max(last, x.Before)
 		}
 	}
@@ -161,11 +212,17 @@ func (d Doubts) last(slot ais.Slot, match func(doubtedKey) bool) (last ais.LSN) 
 }
 
 // DropDoubts ends all doubts durably: the keys were restored, or an operator has accepted their loss.
+// It also ends the report of the volumes that a copy lacked.
 func (s *Store) DropDoubts() error {
 	if err := s.enter(); err != nil {
 		return err
 	}
 	defer s.leave()
+	if lacking := s.Shortfall(); lacking != nil && lacking.Objects == 0 {
+		if err := s.AcceptShortfall(); err != nil {
+			return err
+		}
+	}
 	_, err := unlessAbandoned(s, func() (struct{}, error) {
 		if err := s.opt.FS.Remove(s.doubtsFile()); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return struct{}{}, err
@@ -221,7 +278,7 @@ func (s *Store) keepDoubts(hiding map[damage]bool) error {
 	all := slices.Clone(before)
 	for at := range hiding {
 		d, ok := s.doubts.found[at]
-		if f := s.file(at.volume); !ok && f != nil && f.unreadable.Load() {
+		if f := s.file(at.volume); !ok && f != nil && (f.unreadable.Load() || s.copied.lacks(f, at)) {
 			d, ok = s.doubtOfAll(at), true
 		}
 		if ok && !slices.ContainsFunc(all, d.repeats) {

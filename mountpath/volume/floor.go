@@ -525,9 +525,6 @@ func (b *batch) dropRow(slot ais.Slot, l *logged) error {
 			}
 		}
 	}
-	if x.Shadows > 0 {
-		b.s.keepForCopies(x.Place)
-	}
 	b.unlive(x.Place, x.Kind == rowTomb)
 	b.removeEntry(slot, l.bucket, l.name, x)
 	switch l.at {

@@ -114,7 +114,7 @@ func (r rebuilder) stateOf(s *Store) map[string]string {
 		state[fmt.Sprint("loss ", y.Volume)] = fmt.Sprintf("%v %x", y.Version, y.Slots.AppendTo(nil))
 		s.facts.Apply(y, s.opt.Clock.LSN())
 	}
-	state["in memory"] = fmt.Sprint(s.slots.entries(), s.shards.totals(), s.taking.Load(), s.Shortfall(), len(s.copied.incomplete))
+	state["in memory"] = fmt.Sprint(s.slots.entries(), s.shards.totals(), s.taking.Load(), s.Shortfall())
 	return state
 }
 

@@ -33,6 +33,7 @@ func (s *Store) loadFiles() error {
 			s.loadWait(id)
 		}
 	}
+	slices.Sort(s.inventory.versions)
 	slices.Sort(s.unloaded)
 	for len(s.unloaded) > 0 && len(s.files) < checkedAtOpen {
 		newest := len(s.unloaded) - 1

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/mountpath/shard"
 	"github.com/ais/ais/mountpath/space"
 	"github.com/ais/ais/mountpath/volume/format"
 )
@@ -115,6 +116,10 @@ type Options struct {
 	HasSet func(ais.SetID) bool
 	// Opened is called at the end of Open, before the store can serve. May be nil.
 	Opened func(Reach)
+	// Disks returns the node's mountpaths, for the inventories of their shards. Only the recovery of a copy asks. May be nil.
+	Disks func() []shard.Disk
+	// ShardFolder returns the shards on the store's disk, or nil while the inventory cannot list them. May be nil.
+	ShardFolder func() *shard.Folder
 	// Events gets what an operator should count; it must not block. May be nil.
 	Events func(Event)
 	// Stores returns how many stores share the descriptors and memory of the process. Nil means one.

@@ -116,7 +116,6 @@ func (b *batch) applyList(y *format.System, lsn ais.LSN, payload []byte, p place
 	row.Bucket = y.Bucket
 	row.Bare = row.Bare || !y.HasHeads
 	if known { // another copy of a list names nothing new
-		b.s.keepForCopies(old.Place)
 		b.unlive(old.Place, false)
 		b.setDeadList(y.Volume, old.Place.Volume, true)
 		return nil

@@ -23,6 +23,7 @@ type Stats struct {
 	Pending              int
 	Doubted              int // slots with keys in doubt: see Doubts
 	Shortfall            *Shortfall
+	EarlyEnds            EarlyEnds
 	Failed               bool
 }
 
@@ -43,6 +44,7 @@ func (s *Store) Stats() Stats {
 	x.Tombs = sum.tombs
 	x.Waiting = sum.waiting + s.space.LeftoverBytes()
 	x.Shortfall = s.Shortfall()
+	x.EarlyEnds = s.early.recent(s)
 	coded := s.shards.total()
 	x.Packed = coded.records
 	x.PackedBytes = coded.live

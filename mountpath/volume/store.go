@@ -63,6 +63,7 @@ type Store struct {
 
 	inventory inventoryState
 	copied    copyState
+	early     earlyEnds
 
 	damageMu   sync.Mutex
 	damaged    map[damage]bool // places of damage that were found while opening
@@ -237,9 +238,13 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 		s.closeAll()
 		return nil, fmt.Errorf("store %s: %w", opt.Dir, err)
 	}
-	for _, step := range []func() error{s.findUnclosed, s.judgeCopy, s.judgeDamage, s.resumeWaits} {
+	judgeCopy := func() error { return s.judgeCopy(ctx) }
+	for _, step := range []func() error{s.findUnclosed, judgeCopy, s.judgeDamage, s.resumeWaits} {
 		if err := step(); err != nil {
 			s.closeAll()
+			if errors.Is(err, errRolledBack) {
+				return openStore(ctx, opt)
+			}
 			return nil, fmt.Errorf("store %s: %w", opt.Dir, err)
 		}
 	}

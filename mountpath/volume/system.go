@@ -71,9 +71,6 @@ func (b *batch) applySystem(r *format.Record, payload []byte, p place) error {
 		if r.LSN < old.LSN || r.LSN == old.LSN && !b.givesWay(old.Place, p) {
 			return nil
 		}
-		if y.Kind != format.SystemVolumeList { // see listIsCurrent
-			b.s.keepForCopies(old.Place)
-		}
 		b.unlive(old.Place, false)
 	}
 	gone, keep := b.s.facts.Apply(&y, r.LSN)
@@ -137,7 +134,6 @@ func (b *batch) dropSystem(key []byte) error {
 	}
 	b.key = append(b.key[:0], key...)
 	b.del()
-	b.s.keepForCopies(x.Place)
 	b.unlive(x.Place, false)
 	if key[1] == byte(format.SystemPlaces) {
 		b.setDeadList(ais.VolumeID(binary.BigEndian.Uint64(key[2:])), x.Place.Volume, true)

@@ -60,9 +60,6 @@ func (b *batch) applyMove(m *move, src *file) error {
 		m.file.indexed(m.at)
 		b.touch(m.file)
 	}
-	if live {
-		b.s.keepForCopies(m.from)
-	}
 	switch {
 	case live && m.file != nil:
 		if b.s.retains(m) {
@@ -248,7 +245,6 @@ func (b *batch) shadow(m *move, by int) error {
 	if err != nil || at == nowhere {
 		return err
 	}
-	b.s.keepForCopies(x.Place) // a copy may have the shadow
 	x.Shadows = moved(x.Shadows, by)
 	b.putEntry(rec.Bucket, name, at, &x)
 	return nil

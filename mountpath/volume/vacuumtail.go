@@ -231,6 +231,7 @@ func (v *vacuumRun) truncate(ctx context.Context) error {
 	if err != nil {
 		return s.diskError(fmt.Errorf("truncate to %d: %w", row.End, err))
 	}
+	s.early.note(s)
 	s.cold.emptied = 0
 	s.counters.reclaimed.Add(size - row.End)
 	return s.space.look()

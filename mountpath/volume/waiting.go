@@ -11,18 +11,12 @@ import (
 	"sync/atomic"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/mountpath/volume/format"
 )
 
 // A program that copies a running store lists the volumes, and then reads them in any order. It misses what moves to a
 // new file meanwhile. So on the only node of a cluster, an emptied volume *waits* in StateUnlinking for Config.CopyWait,
-// unchanged, if a copy that began within that time may need it. copied.go has the other side.
-//
-// A copy needs the records that were live when it began, unless the object has changed since and they hide nothing:
-//
-//	volume 1: PUT a, PUT b    volume 2: PUT b, PUT c    then a, b and c are overwritten in volume 3
-//
-// Volume 1 goes at once, and a copy lacks a. Volume 2 waits, or a copy with volume 1 would have the b before the last.
+// unchanged. That holds for one without live records too, because a copy may have to go back to them. copied.go has the
+// other side.
 //
 // Tombstones leave although a waiting volume has older records of their keys. An index rebuild still finds them,
 // because the volumes that they leave wait too, and are removed after that one.
@@ -38,7 +32,8 @@ const (
 	stubFormat = "ais-gone %d %x\n"
 )
 
-// emptying is the content of a .wait file. A stub has the time of the removal, and the LSN of its .wait file or else 0.
+// emptying is the content of a .wait file. A stub has the time of the removal, and the LSN of its .wait file.
+// Release 0.7.0 has 0 there for a volume that went without a wait.
 type emptying struct {
 	unix int64 // milliseconds
 	lsn  ais.LSN
@@ -55,9 +50,8 @@ func decodeEmptying(layout string, text []byte) (e emptying, ok bool) {
 
 // waitState is a volume's part in this.
 type waitState struct {
-	neededAt atomic.Int64             // Unix milliseconds: a copy that began up to then may need the file
-	purged   atomic.Bool              // tombstones may have left it
-	emptied  atomic.Pointer[emptying] // not nil once it has a .wait file
+	purged  atomic.Bool              // tombstones may have left it
+	emptied atomic.Pointer[emptying] // not nil once it has a .wait file
 
 	retiredAt ais.LSN // its place in the order, if it has no such file; the vacuum's
 }
@@ -87,21 +81,6 @@ func (s *Store) outwaited(unix int64) bool {
 	return max(age, -age) >= s.config.Load().CopyWait.Milliseconds()
 }
 
-// keepForCopies notes that a copy which is under way may need the record at a place, whatever becomes of it.
-func (s *Store) keepForCopies(p place) {
-	if !s.protects() {
-		return
-	}
-	if f := s.file(p.Volume); f != nil {
-		f.wait.neededAt.Store(s.opt.Now())
-	}
-}
-
-func (s *Store) mayBeNeeded(f *file) bool {
-	neededAt := f.wait.neededAt.Load()
-	return neededAt != 0 && !s.outwaited(neededAt)
-}
-
 func (f *file) sound() bool { return !f.missing.Load() && !f.unreadable.Load() && !f.data.Damaged() }
 
 func (f *file) waits(row *volRow) bool {
@@ -120,7 +99,7 @@ func (s *Store) waitFile(id ais.VolumeID) string {
 // beginWait comes before StateUnlinking. A full disk must still be vacuumed, so a volume whose wait cannot be recorded has none.
 func (s *Store) beginWait(f *file) {
 	f.wait.retiredAt = ^ais.LSN(0)
-	if !s.protects() || !f.sound() || !s.mayBeNeeded(f) {
+	if !s.protects() || !f.sound() {
 		return
 	}
 	e := emptying{unix: s.opt.Now(), lsn: s.opt.Clock.LSN()}
@@ -149,17 +128,14 @@ func (s *Store) loadStub(id ais.VolumeID, name string) bool {
 	return ok
 }
 
-// resumeWaits ends a recovery. Which files copies need is known only in memory, so it assumes all that can be.
+// resumeWaits ends a recovery.
 func (s *Store) resumeWaits() error {
-	coded := s.shards.total().records > 0
+	s.early.load(s)
 	for _, f := range s.fileList() {
 		row, _ := f.known()
 		e, emptied := s.cold.remains.waits[f.id]
 		delete(s.cold.remains.waits, f.id)
 		f.wait.purged.Store(row.VacuumTo > 0)
-		if f.class != format.ClassLarge || coded || emptied || row.VacuumTo > 0 {
-			s.keepForCopies(place{Volume: f.id})
-		}
 		switch {
 		case emptied && row.State == StateUnlinking:
 			f.wait.emptied.Store(&e)
@@ -201,17 +177,19 @@ func (c *vacuumState) awake(s *Store) bool {
 	return !s.config.Load().DiskSleeps || c.spent != before
 }
 
-// unlink removes the file of an emptied volume. It leaves a stub, unless a copy has to take the volume for lost.
+// unlink removes the file of an emptied volume. One that has a .wait file leaves a stub.
 func (s *Store) unlink(f *file) error {
-	stub := emptying{unix: s.opt.Now()}
-	e := f.wait.emptied.Load()
-	if e != nil {
-		stub.lsn = e.lsn
-		s.cold.remains.waits[f.id] = stub
-	}
 	s.inventory.due.Store(true)
-	explained := e != nil || f.sound() && !s.mayBeNeeded(f)
-	if s.protects() && explained && s.opt.FS.WriteFileSync(f.path, stub.encode(stubFormat)) == nil {
+	e := f.wait.emptied.Load()
+	if f.sound() && (e == nil || !s.outwaited(e.unix)) {
+		s.early.note(s)
+	}
+	if e == nil {
+		return s.removeFile(f.path)
+	}
+	stub := emptying{unix: s.opt.Now(), lsn: e.lsn}
+	s.cold.remains.waits[f.id] = stub
+	if s.protects() && s.opt.FS.WriteFileSync(f.path, stub.encode(stubFormat)) == nil {
 		s.cold.remains.stubs[f.id] = stub
 		return nil
 	}
@@ -271,10 +249,18 @@ func (s *Store) removeRemains(awake bool) error {
 // tendLeftovers applies the wait to the shards on the store's disk.
 func (s *Store) tendLeftovers(awake bool) error {
 	keeps := s.keepsWaiting()
+	if s.space.RefusedLeftovers() {
+		s.early.note(s)
+	}
 	if !keeps && s.space.LeftoverBytes() == 0 { // this spares a cluster the clock
 		return s.space.TendLeftovers(false, 0, func(int64) bool { return true })
 	}
-	return s.space.TendLeftovers(keeps, s.opt.Now(), func(since int64) bool { return !keeps || awake && s.outwaited(since) })
+	return s.space.TendLeftovers(keeps, s.opt.Now(), func(since int64) bool {
+		if !keeps && !s.outwaited(since) {
+			s.early.note(s)
+		}
+		return !keeps || awake && s.outwaited(since)
+	})
 }
 
 // EndWait lets no file wait for copies until resume is called. Garbage removes those that do.

@@ -227,7 +227,9 @@ func awaitStatus(t *testing.T, n *node, want string) {
 	})
 }
 
-// wantOneOf accepts the absence of an object that has changed.
+func isAbsent(value []byte) bool { return value == nil }
+
+// wantOneOf accepts each value that an object had during a copy.
 func wantOneOf(t *testing.T, c *raw, when, path string, values [][]byte) {
 	t.Helper()
 	var got reply
@@ -238,7 +240,7 @@ func wantOneOf(t *testing.T, c *raw, when, path string, values [][]byte) {
 		return err
 	})
 	switch {
-	case got.status == http.StatusNotFound && (len(values) > 1 || values[0] == nil):
+	case got.status == http.StatusNotFound && slices.ContainsFunc(values, isAbsent):
 	case got.status == http.StatusOK && slices.ContainsFunc(values, func(v []byte) bool { return bytes.Equal(v, got.body) }):
 	default:
 		t.Errorf("%s: %s had %d values during the copy, and is now %d %s with %d bytes", when, path, len(values), got.status, got.code, len(got.body))
@@ -255,7 +257,7 @@ func wantExtractedOneOf(t *testing.T, n *node, copied string, allowed map[string
 	}
 	for path, values := range allowed {
 		got, err := os.ReadFile(filepath.Join(to, path))
-		absent := err != nil && (len(values) > 1 || values[0] == nil)
+		absent := err != nil && slices.ContainsFunc(values, isAbsent)
 		if !absent && (err != nil || !slices.ContainsFunc(values, func(v []byte) bool { return bytes.Equal(v, got) })) {
 			t.Errorf("%s: %s had %d values during the copy, and is extracted with %d bytes, error %v:\n%s", copied, path, len(values), len(got), err, said)
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/mountpath/shard"
 	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/restorecheck"
 )
@@ -89,7 +90,7 @@ func (d *Disk) open(ctx context.Context, rebuild bool) (*volume.Store, error) {
 		Copies:   func(b ais.BucketID) uint8 { return uint8(view.CopiesAt(b, view.Map().Version())) },
 		CopiesAt: func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(view.CopiesAt(b, v)) },
 		Config:   config, Logger: s.opt.Log, Rebuild: rebuild, Shards: s.shards, HasSet: s.shards.HasSet, DeferShards: true,
-		Memory: s.memory, Stores: func() int { return len(s.Disks) },
+		Disks: s.shardDisks, Memory: s.memory, Stores: func() int { return len(s.Disks) },
 		Index: volume.IndexDevice{FS: s.fs, Dir: s.opt.Node.IndexDir, Stay: true},
 		Now:   func() int64 { return time.Now().UnixMilli() },
 		Events: func(e volume.Event) {
@@ -105,6 +106,13 @@ func (d *Disk) open(ctx context.Context, rebuild bool) (*volume.Store, error) {
 		return nil, errors.Join(err, st.Close())
 	}
 	return st, nil
+}
+
+func (s *Sources) shardDisks() (all []shard.Disk) {
+	for _, d := range s.Disks {
+		all = append(all, shard.Disk{FS: s.fs, Dir: d.Data()})
+	}
+	return all
 }
 
 func (d *Disk) announceRebuild() {

@@ -33,6 +33,12 @@ func (c Claim) OpenSince(m replica.Moment) Counts {
 	return open
 }
 
+// Unbroken returns the counts for which the disk claims every write that was ever acknowledged.
+func (c Claim) Unbroken() Counts {
+	always := interval{from: 1, to: Forever, first: true, member: All}
+	return always.coveredBy(c.Spans).Intersect(c.Current)
+}
+
 // spanned returns the counts that have any span.
 func (c Claim) spanned() Counts { return countsOf(c.Spans) }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/internal/claims"
 )
 
 // Doubter is a disk on which damage may have hidden keys of a slot.
@@ -17,7 +18,7 @@ type Doubter struct {
 // Doubters returns the disks in service that have keys of the slot in doubt.
 func (v *View) Doubters() (all []Doubter) {
 	for i, x := range v.stored {
-		if x.doubted && v.store(i) != nil {
+		if x.doubted != claims.None && v.store(i) != nil {
 			all = append(all, Doubter{Dir: v.disk(i).Path.Dir, Doubts: v.store(i).Doubts()})
 		}
 	}

@@ -17,7 +17,7 @@ type stored struct {
 	position  int
 	aim       int
 	marked    claims.Marked  // invariant: zero if there is a claim
-	doubted   bool           // see volume.Doubts
+	doubted   claims.Counts  // see volume.Doubts
 	returning bool           // the disk has missed writes, and its claim does not say so
 	lostAt    replica.Moment // invariant: 0 unless it is returning and its records are needed
 }
@@ -45,7 +45,7 @@ func (st *state) read(d *Disk, slot ais.Slot) stored {
 		return x
 	}
 	x.LedgerEntry = store.Ledger().Entry(slot)
-	x.doubted = store.Doubts().Has(slot)
+	x.doubted = claims.All.Intersect(claims.Counts(store.Doubts().Counts(slot)))
 	x.returning = st.returning(d)
 	if x.hasClaim() && !x.returning {
 		return x
@@ -108,8 +108,8 @@ func (st *state) facts(position *cmap.Position, awaited bool, disks []stored) cl
 		d.Held = d.Held.Union(affected)
 	}
 	for _, x := range disks {
-		if x.doubted {
-			f.Doubted = f.Doubted.Union(f.AbsentUpTo(x.lastDamaged()))
+		if x.doubted != claims.None {
+			f.Doubted = f.Doubted.Union(f.AbsentUpTo(x.lastDamaged()).Intersect(x.doubted))
 		}
 	}
 	return f
@@ -147,7 +147,7 @@ func (k viewKey) withPosition(p *cmap.Position, disks int) viewKey {
 
 func (k viewKey) withDisk(x *stored) viewKey {
 	k = k.with(uint64(x.position), uint64(x.aim), uint64(x.Counts), uint64(x.Damage), uint64(x.lostAt))
-	k = k.withFlag(x.returning).withFlag(x.doubted)
+	k = k.withFlag(x.returning).with(uint64(x.doubted))
 	k = k.with(uint64(len(x.Claim)))
 	if x.hasClaim() {
 		return append(k, x.Claim...)

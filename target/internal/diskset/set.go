@@ -114,6 +114,8 @@ func (s *Set) Start(ctx context.Context) (stop func()) {
 	lostEarlier := s.views.layout().lost()
 	s.standIns.schedule()
 
+	s.claims.logFailure(ctx, supply{s.opt, s.views.current()}.run(ctx, s.views))
+
 	// Claims come first: those of an earlier release depend on the order of the disks, which a loss changes.
 	s.claims.scheduleStep()
 	s.claims.logFailure(ctx, s.claims.stepIfDue(ctx))

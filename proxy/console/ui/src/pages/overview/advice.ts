@@ -315,6 +315,12 @@ const rows: [phrases: string[], tone: Tone, cause: string, step: string, page?: 
     "Confirm each owner with the ais command, or give the bucket to root.",
     "buckets",
   ],
+  [
+    ["backups that were copying files between"],
+    "warn",
+    "A recent backup may be incomplete",
+    "Take a new backup if one ran in those hours.",
+  ],
   [["is doubtful"], "warn", "A policy or lifecycle rule is partly invalid", "Replace the policy or rule with a corrected one."],
   [["without effect"], "warn", "A policy allows more than it seems to", "Correct or remove the restriction that cannot match."],
   [
