@@ -97,6 +97,9 @@ func showFolderSizes(ctx context.Context, s Surroundings, g *globals, at locatio
 	if err != nil {
 		return err
 	}
+	if sizes.Objects == 0 && at.name != "" {
+		notice(s.Stderr, "no key in %s begins with %q", at.bucket, at.name)
+	}
 	if g.json {
 		return printJSON(s.Stdout, sizes)
 	}

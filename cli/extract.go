@@ -16,6 +16,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/ais/node"
 	"github.com/ais/ais/cli/internal/extract"
 	"github.com/ais/ais/cli/internal/offline"
@@ -37,7 +38,11 @@ DIR is the directory of 'ais server' or 'ais node', or a mountpath. It may be re
 
 Every byte is verified. Each object that cannot be written is named, and the exit status is then 1, as it
 is when absent or damaged disks may hide objects. No file is replaced: one with the object's size and time
-counts as written, so a second run continues the first.
+counts as written, so a second run continues the first. It is an error if nothing is selected.
+
+An object is in doubt if a damaged or missing record may have overwritten or deleted it. It is named,
+written like an old version, and the exit status is 1. --json prints a line for each object, with its
+content type, metadata and tags.
 
 A name gets the suffix ~ais-... if it is not safe as a path, too long, also a folder, or an old version.
 Without a control state, folders are named bucket_ID. Secrets and Vault are set as for 'ais node'.
@@ -49,12 +54,19 @@ A damaged index is rebuilt in a scratch folder below TMPDIR, or else below FOLDE
 			if f.list == (f.to != "") {
 				return usageError{errors.New("give either --to FOLDER or --list")}
 			}
+			if scheme, _, ok := strings.Cut(f.to, "://"); ok && !strings.Contains(scheme, "/") {
+				return usagef("--to %s: want a local folder; upload it afterwards with 'ais cp -r'", f.to)
+			}
+			for i, given := range f.Buckets {
+				f.Buckets[i] = strings.TrimSuffix(cutProvider(given), "/") // parseBucket would refuse bucket_ID
+			}
+			f.Attributes = g.json
 			return runExtract(c, s, g, dirs, f)
 		},
 	}
 	c.Flags().StringVar(&f.to, "to", "", "folder for the files, created if it does not exist")
-	c.Flags().StringVar(&f.Bucket, "bucket", "", "only this bucket")
-	c.Flags().StringVar(&f.Prefix, "prefix", "", "only the keys that begin with this")
+	c.Flags().StringArrayVar(&f.Buckets, "bucket", nil, "only this bucket; may be repeated")
+	c.Flags().StringArrayVar(&f.Prefixes, "prefix", nil, "only the keys that begin with this; may be repeated")
 	c.Flags().BoolVar(&f.Versions, "versions", false, "include old versions, as KEY~ais-VERSION")
 	c.Flags().BoolVar(&f.list, "list", false, "list the objects and write nothing")
 	c.Flags().StringVar(&f.export, "export", "", "file of 'ais cluster export', for names and keys if the disks have lost the control state")
@@ -147,7 +159,7 @@ func (r *extractReporter) Copied(bytes int64) {
 	}
 }
 
-// extracted is a line of JSON about an object that is listed, renamed or not written.
+// extracted is a line of JSON about an object.
 type extracted struct {
 	Bucket   string    `json:"bucket"`
 	Key      string    `json:"key"`
@@ -157,18 +169,45 @@ type extracted struct {
 	Modified time.Time `json:"modified"`
 	Path     string    `json:"path,omitempty"`
 	Error    string    `json:"error,omitempty"`
+	InDoubt  bool      `json:"in_doubt,omitempty"`
+
+	ContentType string            `json:"content_type,omitempty"`
+	Metadata    map[string]string `json:"metadata,omitempty"`
+	Tags        map[string]string `json:"tags,omitempty"`
+}
+
+func describeExtracted(o *extract.Result) extracted {
+	line := extracted{Bucket: o.Bucket, Key: o.Key, Version: o.Version.String(), Current: o.Current, Size: o.Size,
+		Modified: time.UnixMilli(o.ModifiedUnix).UTC(), Path: o.Path, InDoubt: o.InDoubt}
+	if o.Attributes == nil {
+		return line
+	}
+	byName := func(pairs []ais.Pair) map[string]string {
+		values := map[string]string{}
+		for _, p := range pairs {
+			values[p.Name] = p.Value
+		}
+		return values
+	}
+	line.ContentType = o.Attributes.ContentType
+	line.Metadata = byName(o.Attributes.User)
+	line.Tags = byName(o.Attributes.Tags)
+	return line
 }
 
 func (r *extractReporter) Done(o extract.Result) {
-	if o.Err == nil && !r.list && (o.Path == o.Key || o.Path == o.Key+"~ais-"+o.Version.String()) {
+	named := r.list || r.g.json || o.Err != nil || o.InDoubt
+	if !named && (o.Path == o.Key || o.Path == o.Key+"~ais-"+o.Version.String()) {
 		return
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	line := extracted{o.Bucket, o.Key, o.Version.String(), o.Current, o.Size, time.UnixMilli(o.ModifiedUnix).UTC(), o.Path, ""}
+	line := describeExtracted(&o)
 	name := printable(o.Bucket + "/" + o.Key)
 	if o.Key == "" {
 		name = o.Bucket
+	} else if o.InDoubt && r.list {
+		name += " (version " + line.Version + ", in doubt)"
 	} else if !o.Current {
 		name += " (version " + line.Version + ")"
 	}
@@ -183,6 +222,8 @@ func (r *extractReporter) Done(o extract.Result) {
 		notice(r.bar.above(r.stderr), "not written: %s: %v", name, oneLine(o.Err))
 	case r.list:
 		_, err = fmt.Fprintf(r.stdout, "%s  %10s  %s\n", line.Modified.Format(time.RFC3339), r.g.units.size(o.Size), name)
+	case o.InDoubt:
+		notice(r.bar.above(r.stderr), "in doubt: %s may be outdated or deleted, and is written as %s", name, printable(o.Bucket+"/"+o.Path))
 	default:
 		notice(r.bar.above(r.stderr), "renamed: %s is written as %s", name, printable(o.Bucket+"/"+o.Path))
 	}

@@ -112,10 +112,19 @@ func (x *extraction) wantFiles(want map[string][]byte, except ...string) {
 
 // damage flips a bit in the first file of a pattern that contains some bytes.
 func (x *extraction) damage(pattern string, content []byte) {
+	x.damageAt(pattern, content, bytes.Index)
+}
+
+// damageLast is damage for the last such place in that file.
+func (x *extraction) damageLast(pattern string, content []byte) {
+	x.damageAt(pattern, content, bytes.LastIndex)
+}
+
+func (x *extraction) damageAt(pattern string, content []byte, find func(b, content []byte) int) {
 	for _, name := range matches(x.T, x.dir, pattern) {
 		b, err := os.ReadFile(name)
 		importOK(x, err)
-		if at := bytes.Index(b, content); at >= 0 {
+		if at := find(b, content); at >= 0 {
 			b[at] ^= 1
 			importOK(x, os.WriteFile(name, b, 0o600))
 			return
@@ -147,7 +156,7 @@ func TestExtractServer(t *testing.T) {
 	c.makeBucket(t, "files")
 	put("a", "a~ais-file", 100)
 	put("a/b", "", 50)
-	put("a/b", "", 2000)
+	put("a/b", "", 2000, "Content-Type", "text/csv", "X-Amz-Meta-Origin", "scanner", "X-Amz-Tagging", "year=2024")
 	put("empty", "", 0)
 	put("large", "", 5<<20+1)
 	put("secret", "", 1<<20, "X-Amz-Server-Side-Encryption", "AES256")
@@ -190,6 +199,27 @@ func TestExtractServer(t *testing.T) {
 		x.run(0, []string{"volume", "check", "--dir", x.dir}, x.dir, " 0 findings")
 		x.run(0, []string{"volume", "show", "--dir", x.dir}, x.dir)
 	})
+	run("selections", func(x *extraction) {
+		x.run(0, x.all("--bucket", "s3://files/", "--bucket", "history", "--versions", "--prefix", "k", "--prefix", "a/", "--prefix", "a/b"))
+		x.wantFiles(map[string][]byte{"files/a/b": want["files/a/b"], "history/key~ais-" + old: []byte("old")})
+		x.run(1, x.all("--prefix", "a/", "--prefix", "files/a/"), `no key begins with "files/a/"`)
+		x.run(1, x.all("--bucket", "files", "--bucket", "other"), `no bucket "other"`)
+		x.run(1, x.all("--bucket", "history"), "no object was found")
+		x.run(2, []string{"extract", x.dir, "--to", "s3://rescue"}, "want a local folder")
+	})
+	run("attributes", func(x *extraction) {
+		const attributes = `"content_type":"text/csv","metadata":{"origin":"scanner"},"tags":{"year":"2024"}`
+		x.run(0, x.all("--json", "--prefix", "a/"), `"path":"a/b"`, attributes)
+		x.run(0, []string{"extract", x.dir, "--list", "--json", "--prefix", "a/"}, attributes)
+	})
+	run("damaged heads without an index", func(x *extraction) {
+		removeAll(x.T, x.dir, disk+"index")
+		x.damage(disk+"volumes/*", []byte("text/csv"))
+		x.damageLast(disk+"volumes/*", []byte("deleted"))
+		x.run(1, x.all("--prefix", "a/", "--prefix", "deleted"), "in doubt: files/a/b ", "in doubt: files/deleted ", "2 objects in doubt")
+		x.wantFiles(map[string][]byte{"files/a/b~ais-null": want["files/a/b"][:50], "files/deleted~ais-null": []byte("x")})
+		x.run(1, []string{"extract", x.dir, "--list", "--bucket", "history", "--versions"}, "history/key (version "+old+")")
+	})
 	run("damaged objects", func(x *extraction) {
 		x.damage(disk+"volumes/*", want["files/large"][3<<20:][:200])
 		x.damage(disk+"volumes/*", want["files/a/b"][1000:])
@@ -202,9 +232,7 @@ func TestExtractServer(t *testing.T) {
 		removeAll(x.T, x.dir, disk+"index")
 		x.damage(disk+"volumes/*", want["files/a/b"][1000:])
 		x.damage(disk+"volumes/*", want["files/a~ais-file"])
-		x.run(1, x.all("--prefix", "a"), "not written: files/a/b: ", "not written: files/a: ", "2 failed")
-		x.wantFiles(nil)
-		x.run(1, x.all("--prefix", "a", "--versions"), "2 failed")
+		x.run(1, x.all("--prefix", "a"), "in doubt: files/a/b ", "not written: files/a: ", "1 failed")
 		x.wantFiles(map[string][]byte{"files/a/b~ais-null": want["files/a/b"][:50]})
 		x.to = x.TempDir()
 		x.run(0, x.all("--prefix", "a", second.dir))
@@ -225,7 +253,7 @@ func TestExtractServer(t *testing.T) {
 	})
 	run("a lost volume without an index", func(x *extraction) {
 		removeAll(x.T, x.dir, disk+"index")
-		importOK(x, os.Remove(matches(x.T, x.dir, disk+"volumes/*")[0]))
+		importOK(x, os.Remove(matches(x.T, x.dir, disk+"volumes/*.vol")[0]))
 		x.run(1, x.all(), "may lack objects or newer data")
 	})
 	run("only the mountpath", func(x *extraction) {

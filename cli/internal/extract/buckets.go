@@ -50,6 +50,8 @@ func (x *extraction) selectBuckets(ctx context.Context) (all []bucket, err error
 	if view == nil {
 		view = control.NewView()
 	}
+	everything := len(x.Buckets) == 0
+	absent := slices.Clone(x.Buckets)
 	for _, id := range storedBuckets(ctx, x.sources) {
 		b := bucket{id: id, name: nameByID(id), copies: 1}
 		known, ok := view.BucketByID(id)
@@ -59,13 +61,15 @@ func (x *extraction) selectBuckets(ctx context.Context) (all []bucket, err error
 		if ok && !control.IsRemoved(known) {
 			b.name = known.Name
 		}
+		names := func(wanted string) bool { return wanted == b.name || wanted == nameByID(id) }
+		absent = slices.DeleteFunc(absent, names)
 		switch {
-		case x.Bucket != "" && x.Bucket != b.name && x.Bucket != nameByID(id):
+		case !everything && !slices.ContainsFunc(x.Buckets, names):
 		case control.IsDeviceBucket(b.name):
 			x.done(Result{Object: Object{Bucket: b.name}, Err: ais.Errorf(ais.Invalid, "only a running node can read a block device")})
-		case x.Bucket == "" && ok && control.IsRestorable(known):
+		case everything && ok && control.IsRestorable(known):
 			x.reporter.Warn("the removed bucket " + control.FormerName(known) + " is left out; --bucket " + b.name + " selects it")
-		case x.Bucket == "" && (view.Removed(id) || ok && control.IsErased(known)):
+		case everything && (view.Removed(id) || ok && control.IsErased(known)):
 		default:
 			if ok && known.Cached() {
 				x.reporter.Warn(b.name + " is a cached bucket: only its local copies are on the disks")
@@ -73,8 +77,8 @@ func (x *extraction) selectBuckets(ctx context.Context) (all []bucket, err error
 			all = append(all, b)
 		}
 	}
-	if x.Bucket != "" && len(all) == 0 && x.summary.Failed == 0 {
-		err = ais.Errorf(ais.NotFound, "these disks have no bucket %q; --list shows what they have", x.Bucket)
+	if len(absent) > 0 {
+		err = ais.Errorf(ais.NotFound, "these disks have no bucket %q; --list shows what they have", absent[0])
 	}
 	return all, err
 }

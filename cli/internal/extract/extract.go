@@ -10,14 +10,9 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cli/internal/offline"
 	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/plural"
 	"github.com/ais/ais/mountpath/volume"
 )
-
-// Selection says which objects are wanted. The zero value is all current ones.
-type Selection struct {
-	Bucket, Prefix string
-	Versions       bool // old versions too
-}
 
 // Reporter follows an extraction. Only Copied may be called by several goroutines at once.
 type Reporter interface {
@@ -30,9 +25,10 @@ type Reporter interface {
 // Result is what became of an object. One without a key stands for its whole bucket.
 type Result struct {
 	Object
-	Path    string // in the folder of the bucket; "" in a listing
-	Existed bool   // a file of its size and time was there
-	Err     error  // why it was not written
+	Path       string          // in the folder of the bucket; "" in a listing
+	Existed    bool            // a file of its size and time was there
+	Err        error           // why it was not written
+	Attributes *ais.Attributes // nil unless Selection.Attributes asks for them
 }
 
 // Summary counts the results.
@@ -41,15 +37,19 @@ type Summary struct {
 	Bytes   int64 `json:"bytes"`
 	Existed int64 `json:"existed"`
 	Failed  int64 `json:"failed"`
+	// InDoubt are those among Objects and Existed that may have been overwritten or deleted.
+	InDoubt int64 `json:"in_doubt"`
 	// Incomplete says that all copies of some objects may be on disks that are absent or damaged.
 	Incomplete bool `json:"incomplete"`
 }
 
-// Err is nil if no object is missing.
+// Err is nil if no object is missing or in doubt.
 func (s *Summary) Err() error {
 	switch {
 	case s.Failed > 0:
 		return ais.Errorf(ais.Unavailable, "not all objects were written: %d failed", s.Failed)
+	case s.InDoubt > 0:
+		return ais.Errorf(ais.Unavailable, "the disks may lack newer data for %s in doubt", plural.Of(s.InDoubt, "object"))
 	case s.Incomplete:
 		return ais.Errorf(ais.Unavailable, "objects may be missing, because too many disks are absent, damaged or in use")
 	}
@@ -72,8 +72,9 @@ type extraction struct {
 	batch      map[*offline.Disk][]task
 	batchBytes int64 // of memory
 
-	mu      sync.Mutex // guards summary and the calls of reporter.Done
+	mu      sync.Mutex // guards what follows, and the calls of reporter.Done
 	summary Summary
+	matched []string // the prefixes that have selected something
 }
 
 // task is an object that waits for its turn on a disk.
@@ -83,14 +84,14 @@ type task struct {
 	at   volume.Position
 }
 
-// List reports the objects that Write would write, in the order of their keys. It reads only indexes.
+// List reports the objects that Write would write, in the order of their keys. It reads only indexes, and records for their attributes.
 func List(ctx context.Context, sources *offline.Sources, wanted Selection, r Reporter) (Summary, error) {
 	x := &extraction{Selection: wanted, sources: sources, reporter: r}
 	return x.run(ctx, func(buckets []bucket) (err error) {
 		for _, b := range buckets {
 			err = x.eachKey(ctx, b, func(objects []Object) error {
 				for _, o := range objects {
-					x.done(Result{Object: o})
+					x.done(x.described(ctx, Result{Object: o}))
 				}
 				return nil
 			})
@@ -110,7 +111,7 @@ func Write(ctx context.Context, sources *offline.Sources, wanted Selection, to s
 			if err := folders[b.id].err; err != nil {
 				x.reporter.Warn("cannot make the folder of " + b.name + ": " + err.Error())
 			}
-			if err := x.plan(ctx, b, write); err != nil {
+			if err := x.plan(ctx, b, folders[b.id], write); err != nil {
 				return err
 			}
 		}
@@ -131,15 +132,18 @@ func (x *extraction) run(ctx context.Context, work func([]bucket) error) (Summar
 		x.reporter.Warn(text)
 	}
 	x.summary.Incomplete = gaps.Lacking >= gaps.Places || slices.ContainsFunc(buckets, func(b bucket) bool { return gaps.MayHide(b.copies) })
+	if err == nil {
+		err = x.checkMatched()
+	}
 	return x.summary, err
 }
 
 // plan adds the objects of a bucket to the batch, and calls write whenever that is full.
-func (x *extraction) plan(ctx context.Context, b bucket, write func() error) error {
+func (x *extraction) plan(ctx context.Context, b bucket, to folder, write func() error) error {
 	limit := x.sources.MemoryBytes() / batchShare
 	p := parents{emit: func(objects []Object, isParent bool) error {
 		for _, o := range objects {
-			x.add(ctx, task{Object: o, path: pathOf(&o, isParent)})
+			x.add(ctx, task{Object: o, path: to.accepted(pathOf(&o, isParent))})
 		}
 		if x.batchBytes < limit {
 			return nil
@@ -169,14 +173,14 @@ func (x *extraction) writeBatch(ctx context.Context, folders map[ais.BucketID]fo
 	err := flow.Each(ctx, disksAtOnce, slices.Collect(maps.Values(x.batch)), func(ctx context.Context, tasks []task) error {
 		slices.SortFunc(tasks, func(a, b task) int { return a.at.Compare(b.at) })
 		return flow.Each(ctx, readersPerDisk, tasks, func(ctx context.Context, t task) error {
-			existed, err := folders[t.bucketID].write(&t, func(out *output) error { return x.read(ctx, &t.Object, out) })
+			existed, err := folders[t.bucketID].write(&t, x.reporter.Copied, func(out *output) error { return x.read(ctx, &t.Object, out) })
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
 			if existed {
 				x.reporter.Copied(t.Size)
 			}
-			x.done(Result{Object: t.Object, Path: t.path, Existed: existed, Err: err})
+			x.done(x.described(ctx, Result{Object: t.Object, Path: t.path, Existed: existed, Err: err}))
 			return nil
 		})
 	})
@@ -188,6 +192,10 @@ func (x *extraction) writeBatch(ctx context.Context, folders map[ais.BucketID]fo
 func (x *extraction) done(r Result) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
+	x.noteMatch(r.Key)
+	if r.InDoubt && r.Err == nil {
+		x.summary.InDoubt++
+	}
 	switch {
 	case r.Err != nil:
 		x.summary.Failed++

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"pgregory.net/rapid"
 
@@ -89,13 +90,21 @@ func TestPaths(t *testing.T) {
 }
 
 func TestPathsAreSafeAndNeverCollide(t *testing.T) {
-	piece := rapid.SampledFrom([]string{"a", "/", "/", ".", "!", "%", "%7E", "\x00", mark, tagFile, tagUnsafe, strings.Repeat("é", 125)})
+	piece := rapid.SampledFrom([]string{"a", "/", "/", ".", "!", "%", "%7E", ":", "%3A", "\x00", mark, tagFile, tagUnsafe, strings.Repeat("é", 125)})
 	key := rapid.Map(rapid.SliceOfN(piece, 1, 6), func(pieces []string) string { return strings.Join(pieces, "") })
 	rapid.Check(t, func(t *rapid.T) {
 		keys := rapid.SliceOfNDistinct(key, 1, 60, rapid.ID).Draw(t, "keys")
 		paths := slices.Collect(maps.Values(pathsOf(t, keys...)))
 		for _, key := range keys {
 			paths = append(paths, pathOf(&Object{Key: key}, false))
+		}
+		if rapid.Bool().Draw(t, "exFAT") {
+			for i := range paths {
+				paths[i] = windowsPath(paths[i])
+				if strings.Contains(paths[i], ":") || strings.Contains(paths[i]+"/", "./") {
+					t.Fatalf("exFAT refuses %q", paths[i])
+				}
+			}
 		}
 		files := map[string]bool{}
 		for _, p := range paths {
@@ -126,8 +135,8 @@ func must(t *testing.T, err error) {
 }
 
 func writeText(f folder, name, text string, failure error) (existed bool, _ error) {
-	return f.write(&task{Object: Object{Size: int64(len(text)), ModifiedUnix: 1234}, path: name}, func(out *output) error {
-		_, err := out.file.Write([]byte(text))
+	return f.write(&task{Object: Object{Size: int64(len(text)), ModifiedUnix: 1234}, path: name}, func(int64) {}, func(out *output) error {
+		_, err := out.Write([]byte(text))
 		return errors.Join(err, failure)
 	})
 }
@@ -154,6 +163,34 @@ func TestFolderReplacesNothingAndKeepsNoPartialFile(t *testing.T) {
 		t.Errorf("a full disk: got error %v", err)
 	}
 	wantNames(t, f.dir, "key")
+}
+
+func TestASecondRunContinuesWhereTimesAreRounded(t *testing.T) {
+	f := newFolder(t.TempDir(), "b", nil)
+	long := strings.Repeat("x", comparedBytes+1)
+	for name, text := range map[string]string{"short": "one", "long": long} {
+		_, err := writeText(f, name, text, nil)
+		must(t, errors.Join(err, os.Chtimes(filepath.Join(f.dir, name), time.Unix(2, 0), time.Unix(2, 0))))
+		if existed, err := writeText(f, name, text, nil); err != nil || !existed {
+			t.Errorf("%s: got existed %v, error %v", name, existed, err)
+		}
+	}
+	if _, err := writeText(f, "short", "two", nil); !ais.IsKind(err, ais.Exists) {
+		t.Errorf("another object of the same size and time: got error %v, want Exists", err)
+	}
+}
+
+func TestNamesForExFAT(t *testing.T) {
+	for path, want := range map[string]string{
+		"a/b.txt": "a/b.txt", "10:30/100%?": "10%3A30~ais-name/100%25%3F~ais-name", "a:b~ais-null": "a%3Ab~ais-null", "dot./": "dot.~ais-name/",
+	} {
+		if got := (folder{windowsNames: true}).accepted(path); got != want {
+			t.Errorf("%q: got %q, want %q", path, got, want)
+		}
+	}
+	if f := newFolder(t.TempDir(), "b", nil); f.accepted("a:b") != "a:b" {
+		t.Error("a name that the filesystem accepts is encoded")
+	}
 }
 
 func TestFolderFollowsNoLinkOutside(t *testing.T) {

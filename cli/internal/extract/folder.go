@@ -1,13 +1,16 @@
 package extract
 
 import (
+	"bytes"
 	"crypto/rand"
 	"errors"
+	"io"
 	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/ais/ais"
@@ -42,8 +45,10 @@ func resolve(name string) string {
 
 // folder is that of a bucket. It keeps no descriptor, because a batch can have thousands of buckets.
 type folder struct {
-	dir string
-	err error // why it cannot be used
+	dir          string
+	err          error       // why it cannot be used
+	windowsNames bool        // its filesystem refuses the names that Windows does
+	naming       *sync.Mutex // held while a file gets its name, which may differ from another only by case
 }
 
 func newFolder(to, bucket string, sources []string) folder {
@@ -56,11 +61,28 @@ func newFolder(to, bucket string, sources []string) folder {
 			return folder{err: ais.Errorf(ais.Invalid, "%s overlaps %s, which is being read", dir, source)}
 		}
 	}
-	return folder{dir, os.MkdirAll(dir, 0o777)}
+	f := folder{dir: dir, err: os.MkdirAll(dir, 0o777), naming: &sync.Mutex{}}
+	f.windowsNames = f.err == nil && !f.accepts(":?") && f.accepts("")
+	return f
+}
+
+// accepts tries to make a file whose name has some characters.
+func (f folder) accepts(characters string) bool {
+	name := filepath.Join(f.dir, mark+tagPart+characters+rand.Text())
+	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	return err == nil && errors.Join(file.Close(), os.Remove(name)) == nil
+}
+
+// accepted returns a path of pathOf in a form that the folder can have.
+func (f folder) accepted(path string) string {
+	if f.windowsNames {
+		return windowsPath(path)
+	}
+	return path
 }
 
 // write gives an object its file, which fill writes. It follows no link out of the folder, and replaces nothing.
-func (f folder) write(t *task, fill func(*output) error) (existed bool, err error) {
+func (f folder) write(t *task, copied func(bytes int64), fill func(*output) error) (existed bool, err error) {
 	dir, name := path.Split(t.path)
 	parent, err := f.open(dir)
 	if err != nil {
@@ -72,12 +94,16 @@ func (f folder) write(t *task, fill func(*output) error) (existed bool, err erro
 	}
 	modified := time.UnixMilli(t.ModifiedUnix)
 	info, err := parent.Lstat(name)
-	switch {
-	case err == nil && info.Mode().IsRegular() && info.Size() == t.Size && info.ModTime().Equal(modified):
-		return true, nil
-	case err == nil:
-		return false, ais.Errorf(ais.Exists, "%s exists with another size or time", filepath.Join(f.dir, t.path))
-	case !errors.Is(err, fs.ErrNotExist):
+	taken := func() error {
+		return ais.Errorf(ais.Exists, "%s exists with another size, time or content", filepath.Join(f.dir, t.path))
+	}
+	if err == nil {
+		if isFileOf(parent, info, t, fill) {
+			return true, nil
+		}
+		return false, taken()
+	}
+	if !errors.Is(err, fs.ErrNotExist) {
 		return false, err
 	}
 	partial := mark + tagPart + rand.Text()
@@ -85,17 +111,67 @@ func (f folder) write(t *task, fill func(*output) error) (existed bool, err erro
 	if err != nil {
 		return false, err
 	}
-	err = errors.Join(fill(&output{file: file}), file.Close())
+	err = errors.Join(fill(&output{file: file, copied: copied}), file.Close())
 	if err == nil {
 		err = parent.Chtimes(partial, modified, modified)
 	}
 	if err == nil {
-		err = parent.Rename(partial, name)
+		f.naming.Lock()
+		defer f.naming.Unlock()
+		if _, err = parent.Lstat(name); err == nil {
+			err = taken()
+		} else {
+			err = parent.Rename(partial, name)
+		}
 	}
 	if err != nil {
 		return false, errors.Join(err, parent.Remove(partial))
 	}
 	return false, nil
+}
+
+const (
+	coarsestTime  = 2 * time.Second // FAT keeps no finer times
+	comparedBytes = 1 << 20
+)
+
+// isFileOf reports whether an earlier run has written a file for an object. If the filesystem has rounded its time, the
+// beginning of its content has to match too: such filesystems also ignore case, so it may be that of another key.
+func isFileOf(parent *os.Root, info fs.FileInfo, t *task, fill func(*output) error) bool {
+	rounding := info.ModTime().Sub(time.UnixMilli(t.ModifiedUnix)).Abs()
+	if !info.Mode().IsRegular() || info.Size() != t.Size || rounding >= coarsestTime {
+		return false
+	}
+	if rounding == 0 {
+		return true
+	}
+	file, err := parent.Open(path.Base(t.path))
+	if err != nil {
+		return false
+	}
+	defer func() { _ = file.Close() }() // it was only read
+	err = fill(&output{file: &comparison{with: file}, copied: func(int64) {}})
+	return err == nil || errors.Is(err, errSameBeginning)
+}
+
+var errSameBeginning = errors.New("the beginnings are the same")
+
+// comparison is a writer that fails at the first difference from a file, or with errSameBeginning.
+type comparison struct {
+	with io.Reader
+	same int
+}
+
+func (c *comparison) Write(p []byte) (int, error) {
+	theirs := make([]byte, len(p))
+	if _, err := io.ReadFull(c.with, theirs); err != nil || !bytes.Equal(theirs, p) {
+		return 0, fs.ErrExist
+	}
+	c.same += len(p)
+	if c.same >= comparedBytes {
+		return len(p), errSameBeginning
+	}
+	return len(p), nil
 }
 
 // open opens a directory in the folder, and makes it if necessary.

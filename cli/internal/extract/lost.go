@@ -11,53 +11,76 @@ import (
 	"github.com/ais/ais/mountpath/volume"
 )
 
-// lostKeys has, for each key, the disks on which its newest record may be damaged. An index that is rebuilt lacks such a
-// record, so it shows what the key held before, or nothing.
-type lostKeys map[string][]*offline.Disk
+// doubts decides, as a server does, of which keys below a prefix the disks may lack the newest record. An index that is
+// rebuilt lacks a damaged or missing record, so it shows what the key held before, or nothing.
+type doubts struct {
+	sources  *offline.Sources
+	bucket   bucket
+	doubters []*offline.Disk // that have keys in doubt
+	unseen   map[string]bool // the keys that damaged records name, until their result is reported
+}
 
-func (x *extraction) lostKeys(ctx context.Context, b bucket) lostKeys {
-	lost := lostKeys{}
-	for _, d := range x.sources.Disks {
-		_ = d.Read(ctx, func(st *volume.Store) error { // Sources.Gaps names a disk that fails
-			doubts := st.Doubts()
-			for _, key := range doubts.Names(b.id) {
-				_, spared, err := doubts.SparesVersion(b.id, key, nil)
-				if err != nil {
-					return err
-				}
-				if !spared && strings.HasPrefix(key, x.Prefix) {
-					lost[key] = append(lost[key], d)
+func findDoubts(ctx context.Context, sources *offline.Sources, b bucket, prefix string) *doubts {
+	d := &doubts{sources: sources, bucket: b, unseen: map[string]bool{}}
+	for _, disk := range sources.Disks {
+		_ = disk.Read(ctx, func(st *volume.Store) error { // Sources.Gaps names a disk that fails
+			if st.Doubts().Count() > 0 {
+				d.doubters = append(d.doubters, disk)
+			}
+			for _, key := range st.Doubts().Names(b.id) {
+				if strings.HasPrefix(key, prefix) {
+					d.unseen[key] = true
 				}
 			}
 			return nil
 		})
 	}
-	return lost
+	return d
 }
 
-// settle forgets a key that a disk without such damage has too, and reports whether the key is still lost.
-func (l lostKeys) settle(key string, rows []row) bool {
-	if slices.ContainsFunc(rows, func(r row) bool { return !slices.Contains(l[key], r.disk) }) {
-		delete(l, key)
-		return false
+// judge returns the objects of a key. Unless some disk vouches for its rows, they are in doubt, and none is current.
+func (d *doubts) judge(ctx context.Context, key string, rows []row, objects []Object) []Object {
+	certain := slices.ContainsFunc(rows, func(r row) bool { return d.vouches(ctx, r.disk, key) })
+	if certain || len(objects) > 0 {
+		delete(d.unseen, key)
 	}
-	return true
-}
-
-// asOldVersions returns what is wanted of the objects of a lost key. None of them is known to be current.
-func asOldVersions(objects []Object, versions bool) []Object {
-	if !versions {
-		return nil
+	if certain {
+		return objects
 	}
 	for i := range objects {
 		objects[i].Current = false
+		objects[i].InDoubt = true
 	}
 	return objects
 }
 
-func (x *extraction) reportLost(b bucket, lost lostKeys) {
-	err := ais.Errorf(ais.Corrupt, "its newest record is damaged; --versions includes any older content")
-	for _, key := range slices.Sorted(maps.Keys(lost)) {
-		x.done(Result{Object: Object{Bucket: b.name, Key: key, Current: true}, Err: err})
+// vouches reports whether a disk that has a key cannot have missed a later write of it.
+func (d *doubts) vouches(ctx context.Context, disk *offline.Disk, key string) (certain bool) {
+	if !d.sources.InService(disk) {
+		return false
 	}
+	if !slices.Contains(d.doubters, disk) {
+		return true
+	}
+	err := disk.Read(ctx, func(st *volume.Store) (err error) {
+		of := st.Doubts()
+		if d.sources.View == nil { // without the seed, the slot of a key is not known
+			of = of.InAnySlot()
+		}
+		certain = !of.Key(d.bucket.id, key)
+		if !certain {
+			_, certain, err = of.SparesVersion(d.bucket.id, key, nil)
+		}
+		return err
+	})
+	return certain && err == nil
+}
+
+// lost returns the results for the keys of which only a damaged record is left.
+func (d *doubts) lost() (all []Result) {
+	err := ais.Errorf(ais.Corrupt, "its newest record is damaged")
+	for _, key := range slices.Sorted(maps.Keys(d.unseen)) {
+		all = append(all, Result{Object: Object{Bucket: d.bucket.name, Key: key, Current: true}, Err: err})
+	}
+	return all
 }

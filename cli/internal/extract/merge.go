@@ -16,6 +16,7 @@ type Object struct {
 	Key          string
 	Version      ais.VersionID
 	Current      bool
+	InDoubt      bool // it may have been overwritten or deleted
 	Size         int64
 	ModifiedUnix int64 // milliseconds
 
@@ -56,11 +57,20 @@ type row struct {
 
 // eachKey calls visit with the wanted versions of each key that has any, in the order of the keys.
 func (x *extraction) eachKey(ctx context.Context, b bucket, visit func([]Object) error) error {
+	for _, prefix := range x.disjointPrefixes() {
+		if err := x.eachKeyBelow(ctx, b, prefix, visit); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (x *extraction) eachKeyBelow(ctx context.Context, b bucket, prefix string, visit func([]Object) error) error {
 	var cursors []*cursor
 	for _, d := range x.sources.Disks {
-		cursors = append(cursors, &cursor{disk: d, request: volume.RawListRequest{Bucket: b.id, Prefix: x.Prefix, Versions: true, Limit: pageKeys}})
+		cursors = append(cursors, &cursor{disk: d, request: volume.RawListRequest{Bucket: b.id, Prefix: prefix, Versions: true, Limit: pageKeys}})
 	}
-	lost := x.lostKeys(ctx, b)
+	doubts := findDoubts(ctx, x.sources, b, prefix)
 	var rows []row
 	for ctx.Err() == nil {
 		for _, c := range cursors {
@@ -76,20 +86,20 @@ func (x *extraction) eachKey(ctx context.Context, b bucket, visit func([]Object)
 				rows = append(rows, row{&c.page[0], c.disk})
 			}
 		}
-		objects := merge(b.name, rows, x.Versions)
-		if lost.settle(key, rows) {
-			objects = asOldVersions(objects, x.Versions)
-		}
+		objects := doubts.judge(ctx, key, rows, merge(b.name, rows, x.Versions))
 		if len(objects) > 0 {
 			if err := visit(objects); err != nil {
 				return err
 			}
 		}
 	}
-	if ctx.Err() == nil {
-		x.reportLost(b, lost)
+	if ctx.Err() != nil {
+		return ctx.Err()
 	}
-	return ctx.Err()
+	for _, result := range doubts.lost() {
+		x.done(result)
+	}
+	return nil
 }
 
 // merge decides what a key holds, by the rule of the replicas: of each version the record with the highest stamp counts,

@@ -3,6 +3,7 @@ package extract
 import (
 	"crypto/sha256"
 	"encoding/hex"
+	"fmt"
 	"strings"
 )
 
@@ -11,6 +12,7 @@ import (
 //	a//b, a/../b   a/~ais-name/b, a/..~ais-name/b
 //	a beside a/b   a~ais-file
 //	an old version a~ais-VERSION
+//	a:b on exFAT   a%3Ab~ais-name
 //	over 255 bytes its beginning, ~ais-long- and a hash
 //
 // A name that has the mark already is marked too, and what precedes the mark is percent-encoded. No two objects can therefore
@@ -55,13 +57,40 @@ func safeName(name, tag string) string {
 	encoded := strings.ReplaceAll(name, "%", "%25")
 	encoded = strings.ReplaceAll(encoded, mark, "%7E"+mark[1:])
 	encoded = strings.ReplaceAll(encoded, "\x00", "%00")
-	whole := encoded + mark + tag
+	return shortened(encoded + mark + tag)
+}
+
+func shortened(whole string) string {
 	if len(whole) <= nameMax {
 		return whole
 	}
 	sum := sha256.Sum256([]byte(whole))
 	end := mark + tagLong + hex.EncodeToString(sum[:16])
 	return strings.ToValidUTF8(whole[:nameMax-len(end)], "") + end
+}
+
+// windowsPath also encodes what exFAT, FAT and SMB refuse or drop.
+func windowsPath(path string) string {
+	refused := func(c rune) bool { return c < ' ' || strings.ContainsRune(`"*:<>?\|`, c) }
+	names := strings.Split(path, "/")
+	for i, name := range names {
+		if !strings.ContainsFunc(name, refused) && strings.TrimRight(name, ". ") == name {
+			continue
+		}
+		if !strings.Contains(name, mark) {
+			name = safeName(name, tagUnsafe)
+		}
+		var encoded []byte
+		for _, c := range []byte(name) {
+			if refused(rune(c)) {
+				encoded = fmt.Appendf(encoded, "%%%02X", c)
+			} else {
+				encoded = append(encoded, c)
+			}
+		}
+		names[i] = shortened(string(encoded))
+	}
+	return strings.Join(names, "/")
 }
 
 // parents finds the keys that are folders too, among keys that come in order. Between "a" and "a/b" there can be any number

@@ -25,10 +25,29 @@ func (o *output) Write(p []byte) (n int, _ error) {
 	return n, o.err
 }
 
+// described adds the attributes of its object to a result, if they are wanted. It fails if no disk can read them.
+func (x *extraction) described(ctx context.Context, r Result) Result {
+	if !x.Attributes || r.Err != nil {
+		return r
+	}
+	for _, disk := range r.disks {
+		r.Err = disk.Read(ctx, func(st *volume.Store) error {
+			stored, err := st.Stat(r.bucketID, r.Key, &r.Version)
+			if err == nil {
+				r.Attributes = &stored.Attributes
+			}
+			return err
+		})
+		if r.Err == nil {
+			break
+		}
+	}
+	return r
+}
+
 // read writes the bytes of an object. A store passes on only what it has verified, so after damage the next disk goes on
 // at that offset.
 func (x *extraction) read(ctx context.Context, o *Object, out *output) (first error) {
-	out.copied = x.reporter.Copied
 	for _, disk := range o.disks {
 		err := disk.Read(ctx, func(st *volume.Store) error { return x.readFrom(ctx, st, o, out) })
 		if err == nil || out.err != nil {

@@ -2,6 +2,7 @@ package extract
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/ais/ais"
@@ -16,9 +17,9 @@ func (x *extraction) listWithheld(ctx context.Context, buckets []bucket) error {
 // writeWithheld writes the objects that only a returning disk had, as old versions.
 func (x *extraction) writeWithheld(ctx context.Context, buckets []bucket, folders map[ais.BucketID]folder) error {
 	return x.eachWithheld(ctx, buckets, func(o Object, stored ais.ObjectReader) Result {
-		t := task{Object: o, path: pathOf(&o, false)}
+		t := task{Object: o, path: folders[o.bucketID].accepted(pathOf(&o, false))}
 		x.reporter.Planned(o.Size)
-		existed, err := folders[o.bucketID].write(&t, func(out *output) error { return x.readWithheld(ctx, stored, out) })
+		existed, err := folders[o.bucketID].write(&t, x.reporter.Copied, func(out *output) error { return x.readWithheld(ctx, stored, out) })
 		if existed {
 			x.reporter.Copied(o.Size)
 		}
@@ -27,7 +28,6 @@ func (x *extraction) writeWithheld(ctx context.Context, buckets []bucket, folder
 }
 
 func (x *extraction) readWithheld(ctx context.Context, r ais.ObjectReader, out *output) (err error) {
-	out.copied = x.reporter.Copied
 	if len(r.Object().Attributes.Encryption) > 0 {
 		r, err = x.decrypt(r)
 		if err != nil {
@@ -50,7 +50,8 @@ func (x *extraction) eachWithheld(ctx context.Context, buckets []bucket, visit f
 			continue
 		}
 		o := stored.Object()
-		if names[o.Bucket] == "" || !strings.HasPrefix(o.Name, x.Prefix) {
+		selects := func(prefix string) bool { return strings.HasPrefix(o.Name, prefix) }
+		if names[o.Bucket] == "" || !slices.ContainsFunc(x.disjointPrefixes(), selects) {
 			continue
 		}
 		version := o.Version
@@ -60,6 +61,9 @@ func (x *extraction) eachWithheld(ctx context.Context, buckets []bucket, visit f
 		result := visit(Object{Bucket: names[o.Bucket], Key: o.Name, Version: version, Size: o.Size, ModifiedUnix: o.ModifiedUnix, bucketID: o.Bucket}, stored)
 		if ctx.Err() != nil {
 			return ctx.Err()
+		}
+		if x.Attributes {
+			result.Attributes = &o.Attributes
 		}
 		x.done(result)
 		found++

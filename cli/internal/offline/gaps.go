@@ -62,7 +62,7 @@ func (s *Sources) Gaps() (g Gaps) {
 		} else if known && d.Identity != "" && d.Epoch < n.Epoch {
 			lacks(d.Target, "%s is older than the last start of its node", d.Dir)
 		}
-		if !s.inService(d) {
+		if !s.InService(d) {
 			g.Warnings = append(g.Warnings, d.Dir+" was out of service, and may hold objects that were deleted since")
 		}
 	}
@@ -103,7 +103,8 @@ func (s *Sources) nodeOf(d *Disk) (*cmap.Node, bool) {
 	return s.View.Map().Node(ais.NodeID(d.Target))
 }
 
-func (s *Sources) inService(d *Disk) bool {
+// InService reports false for a disk that is known to have missed writes, because it or its node was taken out.
+func (s *Sources) InService(d *Disk) bool {
 	if n, known := s.nodeOf(d); s.View != nil && (!known || n.State == cmap.Out) {
 		return false
 	}
