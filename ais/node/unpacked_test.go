@@ -1,13 +1,18 @@
 package node
 
 import (
+	"context"
 	"maps"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 // unpackOver replaces the files that a backup has, as tar does, and leaves the others.
@@ -51,6 +56,31 @@ func TestABackupOverItsOwnDirectoryIsRefused(t *testing.T) {
 				t.Error("the refused start has changed the mountpath")
 			}
 		})
+	}
+}
+
+// A run that crashes writes nothing at its end, so the evidence must exist while it runs.
+func TestABackupOfTheSameRunIsRecognized(t *testing.T) {
+	t.Parallel()
+	cfg := serverConfig(t, t.TempDir())
+	n := start(t, cfg)
+	defer n.stop()
+	n.bucket("docs")
+	n.put("docs", "a", "good")
+	store := filepath.Join(cfg.Mountpaths[0], ".ais")
+	backup := files{}.with(readFiles(t, store), "lastrun")
+	n.put("docs", "a", "overwritten")
+
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	for {
+		backup.unpackOver(t, store)
+		if volume.IsUnpackedOver(disk.OS(), store) {
+			return
+		}
+		if flow.Sleep(ctx, 100*time.Millisecond) != nil {
+			t.Fatal("the later write has left nothing that tells the store from its backup")
+		}
 	}
 }
 

@@ -105,7 +105,6 @@ func (s *Store) renewOrigin(stopped bool) error {
 			return err
 		}
 	}
-	renewLastRun(&s.opt)
 	s.inventory.hasOrigin = protects
 	return s.inventory.renew(s, stopped)
 }
@@ -141,6 +140,7 @@ func (v *inventoryState) isOutdated(s *Store) bool {
 // renew writes a version, and removes those that no copy needs. If the disk is full, the store goes on without any.
 func (v *inventoryState) renew(s *Store, stopped bool) error {
 	v.due.Store(false)
+	renewLastRun(&s.opt)
 	if !s.protects() {
 		return v.remove(s, 0, len(v.versions))
 	}

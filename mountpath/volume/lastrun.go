@@ -12,7 +12,7 @@ import (
 )
 
 // A backup that is unpacked over its own store replaces the files that it has, and leaves the newer ones, whose records
-// win. To tell that from a copy, the store of a node alone writes a pair of files at each start and stop:
+// win. To tell that from a copy, the store of a node alone writes a pair of files with each inventory:
 //
 //	lastrun         holds a new LSN
 //	lastrun.<LSN>   its *twin*, which holds its own birth
@@ -61,7 +61,7 @@ func (r lastRun) renew(run ais.LSN) error {
 	return disk.WriteWithBirth(r.fs, r.twin(run), func(birth uint64) []byte { return encodeChecked(birth) })
 }
 
-// renewLastRun is for a store that starts or stops. On a full disk the store goes on without the pair.
+// renewLastRun is for a store that starts, stops or has been written to. On a full disk the store goes on without the pair.
 func renewLastRun(o *Options) {
 	if o.Alone == nil || !o.Alone() {
 		return
