@@ -69,6 +69,7 @@ func (r *Ring) Findings(ctx context.Context) []Finding {
 type survey struct {
 	self        ais.NodeID
 	fingerprint []byte // of its secret
+	hasFormer   bool   // it has another secret too
 	answers     []answer
 }
 
@@ -80,6 +81,7 @@ type answer struct {
 
 func (r *Ring) survey(ctx context.Context, view *control.View) (s survey, err error) {
 	s = survey{self: r.config.Self}
+	s.hasFormer = slices.ContainsFunc(r.config.Secret.Former, func(former string) bool { return strings.TrimSpace(former) != r.current() })
 	if s.fingerprint, err = r.fingerprint(); err != nil {
 		return s, err
 	}
@@ -141,9 +143,11 @@ func (s survey) findings() (all []Finding) {
 		all = append(all, Finding{Kind: kind, Node: node, Text: fmt.Sprintf(format, args...)})
 	}
 	var stale []uint32
+	silent := false
 	for _, a := range s.answers {
 		if a.report == nil {
 			if a.err != nil && a.node.State == cmap.Alive {
+				silent = true
 				add(NodeSilent, a.node.ID, "the keys of node %s were not checked: %v", a.node.ID, a.err)
 			}
 			continue
@@ -162,6 +166,8 @@ func (s survey) findings() (all []Finding) {
 		add(Unconfirmed, 0, "a former cluster secret is still needed for %s: the change is in progress", keyNames(slices.Compact(stale)))
 	case s.disagreement() != "":
 		add(Unconfirmed, 0, "%s", obstacle)
+	case silent && s.hasFormer: // operators remove the former secret when no note names it
+		add(Unconfirmed, 0, "a former cluster secret may still be needed, because some nodes were not checked")
 	}
 	return all
 }
