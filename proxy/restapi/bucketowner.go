@@ -7,6 +7,7 @@ import (
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/proxy/gate"
 )
@@ -26,6 +27,9 @@ func newOwner(c *api.BucketChange, caller *gate.Caller, view *control.View, b *a
 		return "", nil, ais.NounErrorf(ais.Invalid, ais.NounUser, "owner: %w", err)
 	case warning != "" && u.ID != b.Owner:
 		warnings = append(warnings, warning)
+	}
+	if view.Level() < feature.LapsingOwnership && u.Name != access.RootName {
+		warnings = append(warnings, "the upgrade is not finalized: repeat this afterwards if the owner is to keep its access without s3:CreateBucket")
 	}
 	return u.ID, warnings, nil
 }
