@@ -20,10 +20,17 @@ const rows: [phrases: string[], tone: Tone, cause: string, step: string, page?: 
     "nodes",
   ],
   [
+    ["had newer records than the restored control state"],
+    "bad",
+    "Some buckets may hold objects of other buckets, or lack writes",
+    "Check the buckets in the note, and then remove the file that it names.",
+    "buckets",
+  ],
+  [
     ["writes to remotes are suspended"],
     "warn",
     "Writes to remotes are suspended, as after a restore",
-    "Once the original no longer runs, set remote.read_only to false.",
+    "Bucket events wait too. Once the original no longer runs, set remote.read_only to false.",
   ],
   [
     ["expects a write every"],
