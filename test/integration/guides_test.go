@@ -118,7 +118,7 @@ func webDatasetPath(t *testing.T) string {
 // TestGuideQuotesRealNotes keeps the troubleshooting tables searchable when a note of `ais show cluster` is reworded.
 func TestGuideQuotesRealNotes(t *testing.T) {
 	var code strings.Builder
-	for _, pattern := range []string{"../../proxy/restapi/*.go", "../../api/client/wire*.go", "../../cmap/consensus/detector/*.go", "../../cmap/consensus/office.go"} {
+	for _, pattern := range []string{"../../proxy/clusterstatus/*.go", "../../api/client/wire*.go", "../../cmap/consensus/detector/*.go", "../../cmap/consensus/office.go"} {
 		files, err := filepath.Glob(pattern)
 		if err != nil {
 			t.Fatal(err)

@@ -116,6 +116,7 @@ func (diskHost) EverConverted(_, _ ais.MapVersion) map[ais.BucketID]int         
 func (diskHost) Converted(claims.Counts) claims.Counts                               { return claims.None }
 func (diskHost) CountOf(*volume.Item) int                                            { return copies }
 func (diskHost) Incomplete(*volume.Store, int) bool                                  { return false }
+func (diskHost) Withholds(ais.BucketID) bool                                         { return false }
 func (diskHost) Multiplier() int                                                     { return 1 }
 func (diskHost) Changed() <-chan struct{}                                            { return nil }
 func (diskHost) Notify()                                                             {}
