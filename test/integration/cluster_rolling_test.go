@@ -271,7 +271,7 @@ func upgradeToNext(t testing.TB) {
 
 	// There is no way back: the older one does not know what the state may hold now, and says so.
 	f.nodes[2].stop()
-	f.wantTooOld(program, f.nodes[2])
+	f.wantTooOld(program, refusesLevel, f.nodes[2])
 }
 
 // buildNext builds the program as the next version: it knows one kind of command more.

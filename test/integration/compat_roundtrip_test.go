@@ -65,9 +65,9 @@ func upgradeAndGoBack(t *testing.T) {
 	d.useFeatures(f.nodes[2])
 
 	f.nodes[2].stop()
-	f.wantTooOld(previous, f.nodes[2])
+	f.wantTooOld(previous, refusesSealedLog, f.nodes[2])
 	f.stopAll()
-	f.wantTooOld(previous, f.nodes...)
+	f.wantTooOld(previous, refusesSealedLog, f.nodes...)
 	load.advance(2)
 	load.finish()
 	d.verify("finalized")
@@ -90,8 +90,14 @@ func (d *releaseData) wantUnfinishedUpgrade(n *node, level int) {
 	}
 }
 
+// What an older program says about a finalized node. Release 0.7.0 does not get as far as the level.
+const (
+	refusesLevel     = "it needs a newer ais"
+	refusesSealedLog = "the log has format 3, this ais supports up to 2: a newer ais wrote it"
+)
+
 // wantTooOld starts an older program on stopped nodes, and expects it to refuse. It then starts their own programs.
-func (f *fleet) wantTooOld(older string, nodes ...*node) {
+func (f *fleet) wantTooOld(older, refusal string, nodes ...*node) {
 	f.t.Helper()
 	logged := map[*node]int{}
 	for _, n := range nodes {
@@ -108,7 +114,7 @@ func (f *fleet) wantTooOld(older string, nodes ...*node) {
 			f.t.Fatalf("the older release runs on the finalized node at %s", n.address())
 		}
 		said := n.logText()[logged[n]:]
-		if n.cmd.ProcessState.Success() || !strings.Contains(said, "it needs a newer ais") {
+		if n.cmd.ProcessState.Success() || !strings.Contains(said, refusal) {
 			f.t.Fatalf("the older release ended with %v on the finalized node at %s:\n%s", n.cmd.ProcessState, n.address(), said)
 		}
 	}
