@@ -296,6 +296,11 @@ func TestAnotherDiskSuppliesWhatACopyLacks(t *testing.T) {
 	n.stop()
 	n = start(t, cfg)
 	defer n.stop()
+	// Until the stores have replaced the inventories of their stop, a copy is no live one, and its index knows what is lost.
+	n.cluster("running its stores", func(*api.Cluster) bool {
+		contents := slices.Collect(maps.Values(readFiles(t, cfg.Dir)))
+		return !slices.ContainsFunc(contents, func(content string) bool { return strings.HasPrefix(content, `{"stopped":true`) })
+	})
 	copied := readFiles(t, cfg.Dir)
 	maps.DeleteFunc(copied, func(name, content string) bool {
 		return strings.HasPrefix(name, "m0/.ais/volumes/") && strings.Contains(content, "the new value")
