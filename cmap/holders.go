@@ -43,6 +43,13 @@ func (m *Map) Holders(set ais.SetID) []ais.NodeID {
 	return holders
 }
 
+// ShardLimits returns how many of the shards of a set Holders gives to one node and to one zone at most, if these were
+// the members. There must be a node.
+func ShardLimits(nodes []Node, shards int) (perNode, perZone int) {
+	d := newShardDealer(asMembers(nodes), shards)
+	return d.most, d.zoneMax
+}
+
 // shardBid is what a shard has drawn with a member.
 type shardBid struct {
 	member      int

@@ -99,3 +99,21 @@ func pour(total uint64, weights, low, high []uint64) []uint64 {
 	fill(level)
 	return parts
 }
+
+// WholeShare is the share of a node that has a copy of every slot.
+const WholeShare = ais.Slots * shareUnit
+
+// CopyShares returns the part of all slots of which each node is meant to hold a copy, if these were the members.
+// It reads only their weights and zones. copies must not exceed the nodes.
+func CopyShares(nodes []Node, copies int) []uint64 {
+	members := asMembers(nodes)
+	return fairShares(members, newZoning(members), copies)
+}
+
+func asMembers(nodes []Node) []member {
+	members := make([]member, len(nodes))
+	for i, n := range nodes {
+		members[i] = member{ID: n.ID, Zone: n.Zone, Weight: n.Weight}
+	}
+	return members
+}
