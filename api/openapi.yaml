@@ -1830,6 +1830,29 @@ paths:
           description: What the remote has answered.
           content: {application/json: {schema: {$ref: "#/components/schemas/RemoteUsers"}}}
         default: {$ref: "#/components/responses/Error"}
+  /v1/remotes/{remote}/ledger:
+    parameters:
+      - {name: remote, in: path, required: true, schema: {type: string}}
+    get:
+      tags: [remotes]
+      operationId: getImportLedger
+      summary: Show what imports from a remote have written of users, groups, policies and keys
+      responses:
+        "200":
+          description: All entries.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ImportLedger"}}}
+        default: {$ref: "#/components/responses/Error"}
+    patch:
+      tags: [remotes]
+      operationId: changeImportLedger
+      summary: Change entries of that ledger
+      description: An empty value removes an entry.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/ImportLedger"}}}
+      responses:
+        "204": {description: The entries are stored.}
+        default: {$ref: "#/components/responses/Error"}
   /v1/remotes/{remote}/settings:
     parameters:
       - {name: remote, in: path, required: true, schema: {type: string}}
@@ -2666,6 +2689,11 @@ components:
         export: {type: string, format: byte, description: The zip file that `mc admin cluster iam export` writes.}
         root: {type: string, description: "The parent of root's service accounts, if the remote has root's key."}
         withheld: {type: string, description: "The account whose secret was removed, because it is the remote's own."}
+    ImportLedger:
+      type: object
+      additionalProperties: false
+      properties:
+        entries: {type: object, additionalProperties: {type: string}, description: "Only `ais import` gives them a meaning."}
     RemoteList:
       type: object
       additionalProperties: false
@@ -2727,7 +2755,7 @@ components:
       required: [name]
       properties:
         name: {type: string, description: "Up to 48 lower-case letters, digits, dots and hyphens."}
-        size: {type: integer, format: int64, description: "Bytes, a multiple of 512. Required unless there is a source."}
+        size: {type: integer, format: int64, description: "Bytes, rounded up to a multiple of 512. Required unless there is a source."}
         source: {type: string, description: DEVICE@SNAPSHOT to copy.}
         chunk_size: {type: integer, description: "A power of two from 4096 to 131072. The default is 16384."}
         copies: {type: integer, description: "The default is that of bucket.policy, or of the source."}

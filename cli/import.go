@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"math"
 	"strconv"
 	"strings"
 	"time"
@@ -20,17 +21,18 @@ func newImport(s Surroundings, g *globals) *cobra.Command {
 	var o serverimport.Options
 	var drive driveFlags
 	c := &cobra.Command{
-		Use:   "import [REMOTE]",
-		Short: "Move a whole MinIO server into the cluster",
-		Long: `Copy all buckets of a remote with their versions and settings, and from MinIO also its users, groups, policies
-and keys. The command lists what does not carry over. Nobody gets access that the source did not give.
+		Use:   "import [REMOTE [BUCKET...]]",
+		Short: "Move a MinIO server, or some of its buckets, into the cluster",
+		Long: `Copy the named buckets of a remote, or all, with their versions and settings, and from MinIO also its users, groups,
+policies and keys. The command lists what does not carry over. Nobody gets access that the source did not give.
 
 The buckets are read-only until a run with --final. Repeat the command to catch up, or after any interruption.
+Until the last bucket is writable, each run also updates the imported users, except what was changed in ais.
 
 With --drive, the source is the directory of a stopped single-drive MinIO on this machine. The command serves it to the
 nodes until it ends, changes none of its files, and implies --final. Set MINIO_ROOT_USER to keep root's service accounts.`,
-		Example:           "  ais import old --dry-run\n  ais import old\n  ais import old --final\n  ais import --drive /mnt/minio",
-		Args:              cobra.MaximumNArgs(1),
+		Example:           "  ais import old --dry-run\n  ais import old\n  ais import old photos logs --final\n  ais import old --final\n  ais import --drive /mnt/minio",
+		Args:              cobra.ArbitraryArgs,
 		ValidArgsFunction: completeArgs(g, completeRemote),
 		RunE: func(c *cobra.Command, args []string) error {
 			if (len(args) == 0) == (drive.dir == "") || drive.dir == "" && drive.listen != "" {
@@ -43,10 +45,14 @@ nodes until it ends, changes none of its files, and implies --final. Set MINIO_R
 				return usagef("--accept-differences needs --final")
 			}
 			if strings.Contains(args[0], "/") {
-				return usagef("want the name of a remote; 'ais start import %s BUCKET' copies one bucket", args[0])
+				return usagef("%q: want the name of a remote, and then those of its buckets, as in 'ais import old photos'", args[0])
 			}
 			o.Remote = args[0]
-			return importRemote(c.Context(), s, g, o)
+			buckets, err := parseBuckets(args[1:])
+			if err != nil {
+				return err
+			}
+			return importRemote(c.Context(), s, g, o, buckets)
 		},
 	}
 	c.Flags().BoolVar(&o.DryRun, "dry-run", false, "show the plan, the space needed and what will not carry over, and change nothing")
@@ -57,7 +63,7 @@ nodes until it ends, changes none of its files, and implies --final. Set MINIO_R
 	return c
 }
 
-func importRemote(ctx context.Context, s Surroundings, g *globals, o serverimport.Options) error {
+func importRemote(ctx context.Context, s Surroundings, g *globals, o serverimport.Options, buckets []string) error {
 	if err := g.resolve(); err != nil {
 		return err
 	}
@@ -69,7 +75,7 @@ func importRemote(ctx context.Context, s Surroundings, g *globals, o serverimpor
 		return err
 	}
 	o.Progress = importProgress(s, g)
-	inventory, err := serverimport.Read(ctx, r.Client, o.Remote, o.Progress)
+	inventory, err := serverimport.Read(ctx, r.Client, o.Remote, buckets, o.Progress)
 	if err != nil {
 		return err
 	}
@@ -82,8 +88,14 @@ func importRemote(ctx context.Context, s Surroundings, g *globals, o serverimpor
 	if err != nil {
 		return fmt.Errorf("the import is incomplete and can be repeated: %w", err)
 	}
-	if !o.DryRun && !o.Final && !g.json && len(report.Earlier) < len(report.Buckets) {
-		notice(s.Stdout, "To make the buckets writable, stop the source's writers and run 'ais import %s --final'", o.Remote)
+	if report.Cutover == nil || g.json {
+		return nil
+	}
+	seconds := time.Duration(math.Ceil(report.Cutover.Seconds)) * time.Second
+	notice(s.Stdout, "A final run will take %s %s, plus the time to copy what changes until then.", report.Cutover.Bound, seconds)
+	if !o.DryRun {
+		notice(s.Stdout, "To make the buckets writable, stop their writers at the source and run 'ais import %s --final'",
+			strings.Join(append([]string{o.Remote}, buckets...), " "))
 	}
 	return nil
 }

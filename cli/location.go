@@ -90,6 +90,18 @@ func parseBucket(s string) (string, error) {
 	return l.bucket, nil
 }
 
+// parseBuckets checks all names before a command acts on the first.
+func parseBuckets(args []string) (names []string, _ error) {
+	for _, arg := range args {
+		name, err := parseBucket(arg)
+		if err != nil {
+			return nil, err
+		}
+		names = append(names, name)
+	}
+	return names, nil
+}
+
 // cutProvider is cutScheme that also removes the schemes by which AIStore's clients name cached buckets. Commands that
 // copy between buckets refuse those, because there they would suggest another store.
 func cutProvider(s string) string {

@@ -1,5 +1,7 @@
 package client
 
+import "github.com/ais/ais/internal/auth"
+
 const administerHeader = "X-Ais-Administer"
 
 // Administering returns a client that reads and changes the settings of buckets whatever their bucket policies say, as
@@ -16,4 +18,11 @@ func (c *Client) derive() *Client {
 	defer c.s3.mu.Unlock()
 	return &Client{endpoint: c.endpoint, http: c.http, signer: c.signer, now: c.now, warnings: c.warnings, token: c.token, bearer: c.bearer,
 		s3: s3Signing{credential: c.s3.credential, signer: c.s3.signer}, administers: c.administers, ifMatch: c.ifMatch}
+}
+
+// WithKey returns a client that signs with another access key, and shares the connections of c.
+func WithKey(c *Client, accessKey, secret string) *Client {
+	credential := auth.Credential{AccessKey: accessKey, Secret: secret}
+	return &Client{endpoint: c.endpoint, http: c.http, now: c.now, warnings: c.warnings,
+		signer: auth.NewSigner(credential, c.signer.Region()), s3: s3Signing{credential: credential}}
 }

@@ -82,6 +82,17 @@ func (s RemoteServer) Users(ctx context.Context) (*RemoteUsers, error) {
 	return out, s.get(ctx, "/users", nil, out)
 }
 
+// ImportLedger returns what imports from the server have noted. Until an upgrade is finalized, the error is of kind Precondition.
+func (s RemoteServer) ImportLedger(ctx context.Context) (*ImportLedger, error) {
+	out := new(ImportLedger)
+	return out, s.get(ctx, "/ledger", nil, out)
+}
+
+// ChangeImportLedger replaces some entries of the ledger. An empty value removes one.
+func (s RemoteServer) ChangeImportLedger(ctx context.Context, change ImportLedger) error {
+	return s.Client.json(ctx, http.MethodPatch, "/v1/remotes/"+url.PathEscape(s.Remote)+"/ledger", nil, change, nil)
+}
+
 func (s RemoteServer) get(ctx context.Context, path string, query url.Values, out any) error {
 	return s.Client.json(ctx, http.MethodGet, "/v1/remotes/"+url.PathEscape(s.Remote)+path, query, nil, out)
 }

@@ -105,3 +105,8 @@ type RemoteUsers struct {
 	Root     string `json:"root,omitempty"`     // the parent of root's service accounts in it, if the remote has root's key
 	Withheld string `json:"withheld,omitempty"` // the account whose secret was removed, because it is the remote's own
 }
+
+// ImportLedger is what 'ais import' remembers of the users, groups, policies and keys that it has written.
+type ImportLedger struct {
+	Entries map[string]string `json:"entries,omitempty"`
+}

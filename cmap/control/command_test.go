@@ -126,6 +126,7 @@ func TestCommandGolden(t *testing.T) {
 		BucketRemove{2, 3, 5}, BucketRestore{2, 3, "photos", 5}, BucketErase{2, 3},
 		NoticeAdd{"ops", 2, []string{"w"}, "b"}, NoticeSent{2},
 		ArchiveRenew{"w"},
+		ImportNote{"old", map[string]string{"user ann": "1 2"}},
 		BucketWritten{2, 5}, BucketCreate{ais.Bucket{Name: "logs", Compression: "zstd"}},
 		BucketUpdate{Bucket: ais.Bucket{ID: 3, Name: "logs", ExpectWriteSeconds: 60, WrittenUnix: 5}},
 		SignOnSwitch{"p:n", true}, SignOnDelete{"p:n"}, KeyPut{Key{AccessKey: "k", Parent: "j", Login: "login/A", Superseded: true}},

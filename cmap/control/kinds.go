@@ -90,6 +90,7 @@ var knownKinds = [...]kindRow{
 	{KindNoticeAdd, 1, false, decodeAs[NoticeAdd]},
 	{KindNoticeSent, 1, false, decodeAs[NoticeSent]},
 	{KindArchiveRenew, 1, false, decodeAs[ArchiveRenew]},
+	{KindImportNote, 1, false, decodeAs[ImportNote]},
 }
 
 func findKind(kind Kind) (kindRow, bool) {

@@ -60,6 +60,8 @@ func drawCommand(t *rapid.T, v *View) Command {
 		return BucketWritten{ID: id, TimeUnix: 5}
 	case KindNoticeAdd:
 		return NoticeAdd{To: name(), Number: small("notice"), Warnings: []string{name()}, Body: name()}
+	case KindImportNote:
+		return ImportNote{Remote: name(), Entries: map[string]string{name(): name()}}
 	case KindArchiveRenew:
 		return ArchiveRenew{Writer: name()}
 	case KindNoticeSent:

@@ -168,6 +168,7 @@ func (c RemoteDelete) apply(next *View, _ ais.ControlIndex) (Result, error) {
 		return Result{}, ais.NounErrorf(ais.Precondition, NounRemote, "remote %q is in use by %s", c.Name, strings.Join(users[:min(shown, len(users))], ", "))
 	}
 	next.remotes = without(next.remotes, func(r *Remote) bool { return r.Name == c.Name })
+	next.setImportLedger(c.Name, nil)
 	return Result{}, nil
 }
 

@@ -49,6 +49,8 @@ type snapshot struct {
 
 	ArchiveTokens []ArchiveToken `json:"archive_tokens,omitempty"`
 
+	ImportLedgers map[string]map[string]string `json:"import_ledgers,omitempty"`
+
 	KeptQuotas []QuotaKeep `json:"kept_quotas,omitempty"` // oldest first
 
 	Replications map[ais.BucketID]*Replication `json:"replications,omitempty"`
@@ -102,6 +104,7 @@ func EncodeSnapshot(v *View) ([]byte, error) {
 		Notices:    v.notices,
 
 		ArchiveTokens: v.archiveTokens,
+		ImportLedgers: v.importLedgers,
 
 		Devices:   v.devices,
 		Endpoints: v.endpoints,
@@ -171,6 +174,7 @@ func (s *snapshot) view() (*View, error) {
 		notices:    s.Notices,
 
 		archiveTokens: s.ArchiveTokens,
+		importLedgers: s.ImportLedgers,
 
 		next: s.nextState,
 	}

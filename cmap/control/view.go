@@ -54,6 +54,8 @@ type View struct {
 
 	archiveTokens []ArchiveToken // the one renewed last is last
 
+	importLedgers map[string]map[string]string // by remote
+
 	gone []ais.BucketID // removed buckets, oldest first; at most removedMax
 
 	histories map[ais.BucketID]*ais.CopyHistory // of buckets whose policy has changed

@@ -39,3 +39,9 @@ const (
 
 // ShardInventory lets the only node of a cluster list its shards for a live copy. Release 0.7.0 would let the lists become outdated.
 const ShardInventory = 17
+
+// ImportLedger lets an import remember what it has written of users, groups, policies and keys.
+const ImportLedger = 17
+
+// DeclinedCompression lets a bucket remember that its compression was turned off.
+const DeclinedCompression = 17

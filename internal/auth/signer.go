@@ -27,6 +27,9 @@ func NewSigner(cred Credential, region string) *Signer {
 	return s
 }
 
+// Region returns the region that the signer names.
+func (s *Signer) Region() string { return s.region }
+
 // Outgoing is a request about to be signed.
 type Outgoing struct {
 	Method   string

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/xact/remote"
 )
 
@@ -139,4 +140,27 @@ func (h *Handler) getRemoteUsers(w http.ResponseWriter, r *http.Request) error {
 	}
 	w.Header().Set("Cache-Control", "no-store")
 	return answer(w, http.StatusOK, api.RemoteUsers(*export))
+}
+
+func (h *Handler) getImportLedger(w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
+	view := h.config.State.View()
+	if err := control.CheckLevel(view, control.ImportNote{}); err != nil {
+		return err
+	}
+	remote, err := view.Remote(chi.URLParam(r, "remote"))
+	if err != nil {
+		return err
+	}
+	return answer(w, http.StatusOK, api.ImportLedger{Entries: view.ImportLedger(remote.Name)})
+}
+
+func (h *Handler) changeImportLedger(w http.ResponseWriter, r *http.Request) error {
+	var in api.ImportLedger
+	if err := readInto(r, &in); err != nil {
+		return err
+	}
+	return h.drop(w, r, control.ImportNote{Remote: chi.URLParam(r, "remote"), Entries: in.Entries})
 }

@@ -159,6 +159,8 @@ var routes = [...]route{
 	{http.MethodGet, "/v1/remotes/{remote}/buckets/{source}", administrators, 0, (*Handler).getRemoteBucket},
 	{http.MethodGet, "/v1/remotes/{remote}/buckets/{source}/versions", administrators, 0, (*Handler).listRemoteVersions},
 	{http.MethodGet, "/v1/remotes/{remote}/users", rootKey, 0, (*Handler).getRemoteUsers},
+	{http.MethodGet, "/v1/remotes/{remote}/ledger", administrators, 0, (*Handler).getImportLedger},
+	{http.MethodPatch, "/v1/remotes/{remote}/ledger", administrators, 0, (*Handler).changeImportLedger},
 	{http.MethodGet, "/v1/remotes/{remote}/settings", gate.ViewCluster, 0, (*Handler).getSiteSettings},
 	{http.MethodPut, "/v1/remotes/{remote}/settings", rootKey, 0, (*Handler).startSiteSettings},
 	{http.MethodDelete, "/v1/remotes/{remote}/settings", rootKey, noBody, (*Handler).stopSiteSettings},

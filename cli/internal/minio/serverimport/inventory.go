@@ -2,6 +2,7 @@ package serverimport
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/ais/ais/cli/internal/minio/minioiam"
 )
@@ -11,6 +12,10 @@ type Inventory struct {
 	// MinIO says that the source is MinIO. The policies of other stores mean something else, and are not translated.
 	MinIO   bool
 	Buckets []Bucket
+	// Others names the buckets of the source that were not asked for.
+	Others []string
+	// Listing is how long it took to read the source.
+	Listing time.Duration
 	// IAM is nil if it cannot be read. Set its Root, or root's service accounts are left out.
 	IAM *minioiam.Export
 	// ConfigRead says that the reader has seen the server's configuration, and Notes name what of it is lost.

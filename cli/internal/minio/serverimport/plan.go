@@ -22,7 +22,9 @@ type plan struct {
 	config map[control.Name]string
 
 	buckets []*bucketImport
-	earlier []string // the buckets of the source that are already writable here
+	earlier []string // those of them that are already writable here
+	cutOver bool     // some bucket of the source is writable here, whether or not it was asked for
+	waiting int      // the buckets of the source that still need a final run, likewise
 	users   UserReport
 	notes   notes
 
@@ -55,6 +57,18 @@ func newPlan(ctx context.Context, c *api.Client, source *Inventory, o Options) (
 		if b.State != Skipped {
 			delete(local, from.Name)
 		}
+		p.count(b.State)
+	}
+	for _, name := range source.Others {
+		other := &bucketImport{plan: p, from: p.Remote + "/" + name, BucketReport: BucketReport{Name: name}}
+		state, _, err := other.standing(ctx, local[name])
+		if err != nil {
+			return nil, err
+		}
+		if state != Skipped {
+			delete(local, name)
+		}
+		p.count(state)
 	}
 	delete(local, notify.Bucket)
 	for name, b := range local {
@@ -67,6 +81,15 @@ func newPlan(ctx context.Context, c *api.Client, source *Inventory, o Options) (
 	}
 	p.noteServer()
 	return p, nil
+}
+
+func (p *plan) count(state State) {
+	switch state {
+	case Done:
+		p.cutOver = true
+	case Planned:
+		p.waiting++
+	}
 }
 
 // awaitCutovers waits for the jobs of a killed run that make buckets writable. Such a bucket must not be prepared again.
@@ -124,14 +147,13 @@ func (p *plan) readCluster(ctx context.Context) (err error) {
 func (p *plan) planBucket(ctx context.Context, from *Bucket, local *api.Bucket) (*bucketImport, error) {
 	b := &bucketImport{plan: p, from: p.Remote + "/" + from.Name,
 		BucketReport: BucketReport{Name: from.Name, State: Planned, Versions: from.Versions, Markers: from.Markers, Bytes: from.Bytes, Settings: []Setting{}}}
-	if local != nil && local.Imported == b.from {
-		b.State = Done
+	state, obstacle, err := b.standing(ctx, local)
+	b.State = state
+	switch state {
+	case Done:
 		p.earlier = append(p.earlier, b.Name)
 		return b, nil
-	}
-	obstacle, err := b.obstacle(ctx, local)
-	if obstacle != "" || err != nil {
-		b.State = Skipped
+	case Skipped:
 		b.notes.add("bucket", b.Name, "not imported: %s", obstacle)
 		return b, err
 	}
@@ -149,6 +171,18 @@ func (p *plan) planBucket(ctx context.Context, from *Bucket, local *api.Bucket) 
 	p.meter.now.Bytes += b.copied
 	p.meter.now.BytesTotal += b.Bytes
 	return b, nil
+}
+
+// standing returns Done, Planned, or Skipped with the reason.
+func (b *bucketImport) standing(ctx context.Context, local *api.Bucket) (State, string, error) {
+	if local != nil && local.Imported == b.from {
+		return Done, "", nil
+	}
+	obstacle, err := b.obstacle(ctx, local)
+	if obstacle != "" || err != nil {
+		return Skipped, obstacle, err
+	}
+	return Planned, "", nil
 }
 
 // obstacle says why a bucket cannot be imported, or returns "". The source's policies must not apply to other data.

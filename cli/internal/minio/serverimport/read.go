@@ -2,27 +2,36 @@ package serverimport
 
 import (
 	"context"
+	"fmt"
 	"iter"
+	"slices"
+	"time"
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cli/internal/minio/minioiam"
 	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/userinput"
 )
 
 // namedMax is how many objects of a bucket a report names for one kind of trouble.
 const namedMax = 100
 
-// Read has the cluster describe a remote. It lists every version. progress may be nil.
-func Read(ctx context.Context, c *api.Client, remote string, progress func(Progress)) (*Inventory, error) {
+// Read has the cluster describe a remote. It lists every version of the named buckets, or of all if none is named. progress may be nil.
+func Read(ctx context.Context, c *api.Client, remote string, names []string, progress func(Progress)) (*Inventory, error) {
+	began := time.Now()
 	source := api.RemoteServer{Client: c, Remote: remote}
 	list, err := persist(ctx, source.Buckets)
 	if err != nil {
 		return nil, err
 	}
-	readers := make([]*bucketReader, len(list.Buckets))
+	chosen, others, err := choose(list.Buckets, names)
+	if err != nil {
+		return nil, fmt.Errorf("remote %s: %w", remote, err)
+	}
+	readers := make([]*bucketReader, len(chosen))
 	meter := newMeter(progress, len(readers))
-	for i, name := range list.Buckets {
+	for i, name := range chosen {
 		readers[i] = &bucketReader{source: source, meter: meter, bucket: Bucket{Name: name}}
 	}
 	err = flow.Each(ctx, bucketsAtOnce, readers, func(ctx context.Context, r *bucketReader) error {
@@ -33,7 +42,7 @@ func Read(ctx context.Context, c *api.Client, remote string, progress func(Progr
 	if err != nil {
 		return nil, err
 	}
-	inventory, found := &Inventory{MinIO: list.MinIO}, notes{}
+	inventory, found := &Inventory{MinIO: list.MinIO, Others: others, Listing: time.Since(began)}, notes{}
 	for _, r := range readers {
 		found = append(found, r.notes...)
 		if !r.denied {
@@ -48,6 +57,23 @@ func Read(ctx context.Context, c *api.Client, remote string, progress func(Progr
 	}
 	inventory.Notes = found
 	return inventory, err
+}
+
+// choose divides the buckets of a source into those that are named and the others. No name means all.
+func choose(all, names []string) (chosen, others []string, _ error) {
+	for _, name := range names {
+		if !slices.Contains(all, name) {
+			return nil, nil, ais.NounErrorf(ais.NotFound, ais.NounBucket, "it lists no bucket %q%s", name, userinput.Suggest(name, all, "leave out the names to see all"))
+		}
+	}
+	for _, name := range all {
+		if len(names) == 0 || slices.Contains(names, name) {
+			chosen = append(chosen, name)
+		} else {
+			others = append(others, name)
+		}
+	}
+	return chosen, others, nil
 }
 
 func readIAM(ctx context.Context, source api.RemoteServer, found *notes) (*minioiam.Export, error) {

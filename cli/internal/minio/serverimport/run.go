@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
@@ -39,6 +40,8 @@ type Report struct {
 	Free   int64 `json:"free_bytes"`
 	// Earlier names the buckets that an earlier run has made writable. This one has neither copied nor compared them.
 	Earlier []string `json:"earlier,omitempty"`
+	// Cutover is nil after a final run, and if no bucket waits for one.
+	Cutover *Estimate `json:"cutover,omitempty"`
 }
 
 // BucketReport describes one bucket of the source.
@@ -72,12 +75,17 @@ const (
 // With an error it may also return a report. If the error is of kind Precondition, some buckets are Incomplete; if it is of kind
 // Exhausted, the data cannot fit and nothing was changed.
 func Run(ctx context.Context, c *api.Client, source *Inventory, o Options) (*Report, error) {
+	began := time.Now()
 	p, err := persist(ctx, func(ctx context.Context) (*plan, error) { return newPlan(ctx, c, source, o) })
 	if err != nil {
 		return nil, err
 	}
 	err = p.carryOut(ctx)
-	return p.report(), err
+	report := p.report()
+	if err == nil {
+		report.Cutover = p.estimate(time.Since(began))
+	}
+	return report, err
 }
 
 func (p *plan) carryOut(ctx context.Context) error {
@@ -112,8 +120,16 @@ func (p *plan) importUsers(ctx context.Context) error {
 	p.meter.change(StepUsers, "", nil)
 	m := newUserImport(p.client, p.source.IAM.PlanWithRoot(p.Remote+"-root", policyOptions(p.config)), p.DryRun)
 	m.remote = p.Remote
-	m.cutOver = len(p.earlier) > 0
-	err := m.apply(ctx)
+	m.cutOver = p.cutOver
+	m.finished = p.waiting == 0
+	m.ledger = newLedger(api.RemoteServer{Client: p.client, Remote: p.Remote})
+	// A whole server can be imported without a ledger: before an upgrade is finalized, and in the dry run of a drive.
+	err := m.ledger.load(ctx)
+	lacking := ais.IsKind(err, ais.Precondition) || ais.IsKind(err, ais.NotFound)
+	if err != nil && (!lacking || len(p.source.Others) > 0) {
+		return err
+	}
+	err = m.apply(ctx)
 	p.users = m.UserReport
 	return err
 }

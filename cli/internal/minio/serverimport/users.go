@@ -45,7 +45,12 @@ type userImport struct {
 	plan    *minioiam.Plan
 	dry     bool
 	remote  string // of the import of a whole server, or ""
-	cutOver bool
+	cutOver bool   // some bucket of the source is writable here
+	// finished says that all buckets of the source are writable here, or cannot be imported.
+	finished bool
+	ledger   *ledger
+	// sourceDigests has "policy NAME" and "group NAME", by the names in MinIO.
+	sourceDigests map[string]string
 	// failed holds "policy NAME" and "group NAME" for those that are not as in MinIO. They may deny something, so their
 	// users get no access.
 	failed map[string]bool
@@ -53,7 +58,8 @@ type userImport struct {
 }
 
 func newUserImport(c *api.Client, plan *minioiam.Plan, dry bool) *userImport {
-	return &userImport{UserReport: newUserReport(), client: c, plan: plan, dry: dry, failed: map[string]bool{}, own: map[string]bool{}}
+	return &userImport{UserReport: newUserReport(), client: c, plan: plan, dry: dry, failed: map[string]bool{}, own: map[string]bool{},
+		ledger: newLedger(api.RemoteServer{}), sourceDigests: sourceDigests(plan)}
 }
 
 func (m *userImport) apply(ctx context.Context) error {
@@ -62,7 +68,7 @@ func (m *userImport) apply(ctx context.Context) error {
 			return err
 		}
 	}
-	for _, step := range []func(context.Context) error{m.importPolicies, m.importGroups, m.importUsers, m.prune} {
+	for _, step := range []func(context.Context) error{m.importPolicies, m.importGroups, m.importUsers, m.prune, m.ledger.close} {
 		if err := step(ctx); err != nil {
 			return err
 		}
@@ -91,17 +97,31 @@ func (m *userImport) refused(kind, name string, err error) error {
 }
 
 // place stores content under the first name that is free, already has it or is the import's own, so that nothing else changes its meaning.
-func (m *userImport) place(kind, name, content string, existing, placed map[string]string, put func(name string) error) error {
+func (m *userImport) place(ctx context.Context, kind, name, content string, existing, placed map[string]string, put func(name string) error) error {
 	sum := sha256.Sum256([]byte(content))
 	escaped := miniopolicy.EscapeName(name)
 	for _, candidate := range []string{escaped, "minio-" + escaped, fmt.Sprintf("minio-%s-%x", escaped, sum[:4])} {
+		item := kind + " " + candidate
 		old, taken := existing[candidate]
-		own := m.own[kind+" "+candidate]
+		if m.ledger.changedHere(item) && !taken {
+			return m.refused(kind, name, ais.Errorf(ais.Exists, "it was removed in ais"))
+		}
+		if m.ledger.changedHere(item) {
+			placed[name] = candidate
+			return nil
+		}
+		own := m.own[item]
 		if taken && old != content && !own {
 			continue
 		}
-		delete(m.own, kind+" "+candidate)
-		if !taken || old != content {
+		delete(m.own, item)
+		differs := !taken || old != content
+		if !m.dry && (differs || own && !m.ledger.current(item, "")) {
+			if err := m.ledger.open(ctx, item, ""); err != nil {
+				return err
+			}
+		}
+		if differs {
 			if err := put(candidate); err != nil {
 				return m.refused(kind, name, err)
 			}
@@ -141,7 +161,7 @@ func (m *userImport) importPolicies(ctx context.Context) error {
 			command := control.PolicyPut{Policy: control.PolicyDocument{Name: name, Document: string(document)}}
 			return m.write(command, func() error { _, err := m.client.PutPolicy(ctx, name, document); return err })
 		}
-		if err := m.place("policy", p.Name, string(document), existing, m.Policies, put); err != nil {
+		if err := m.place(ctx, "policy", p.Name, string(document), existing, m.Policies, put); err != nil {
 			return err
 		}
 	}
@@ -194,7 +214,7 @@ func (m *userImport) importGroups(ctx context.Context) error {
 				}
 				return m.write(command, func() error { _, err := m.client.ChangeGroup(ctx, name, change); return err })
 			}
-			err = m.place("group", g.Name, groupContent(policies, g.Disabled), existing, m.Groups, put)
+			err = m.place(ctx, "group", g.Name, groupContent(policies, g.Disabled), existing, m.Groups, put)
 		}
 		if err != nil {
 			return err
@@ -224,6 +244,8 @@ func (m *userImport) importUsers(ctx context.Context) error {
 		old := existing[u.Name]
 		delete(existing, u.Name)
 		switch {
+		case old == nil && m.ledger.changedHere("user "+u.Name):
+			continue
 		case old != nil && (old.ID != importedID(u.Name) || m.ofAnotherRemote(old)):
 			err = ais.Errorf(ais.Exists, "ais has another user of this name")
 		case cmp.Or(owners[u.Name], u.Name) != u.Name:
@@ -238,7 +260,7 @@ func (m *userImport) importUsers(ctx context.Context) error {
 		}
 	}
 	for name, u := range existing {
-		if u.ID == importedID(name) && !strings.HasPrefix(u.DisplayName, name+importedFrom) {
+		if u.ID == importedID(name) && !m.ownsUser(u) && !strings.HasPrefix(u.DisplayName, name+importedFrom) {
 			m.plan.Note("user", name, "it is from an earlier import and not in this export; remove it with 'ais user rm' if it is obsolete")
 		}
 	}
@@ -264,21 +286,31 @@ func (m *userImport) importUser(ctx context.Context, u minioiam.User, old *api.U
 	if m.dry {
 		return m.checkUser(u, control.User{Name: u.Name, ID: importedID(u.Name), Policies: policies, Groups: groups}, owners)
 	}
-	err = m.resetUser(ctx, u, old)
-	for _, key := range u.Keys {
-		if err == nil && (key.Access != u.Name || old != nil) {
-			if err = m.putKey(ctx, u.Name, key, owners); err != nil {
-				err = m.refused("key", key.Access, err)
-				continue
-			}
-		}
-		if err == nil && (key.Disabled || failed != "") {
-			_, err = m.client.SwitchAccessKey(ctx, key.Access, true)
+	if own := u.Keys[0]; own.Access == u.Name && old == nil {
+		if err := control.CheckNewKey(own.Access, own.Secret); err != nil {
+			return err
 		}
 	}
-	if err == nil {
-		_, err = m.client.ChangeUser(ctx, u.Name, api.UserChange{Policies: &policies, Groups: &groups})
+	keys := slices.DeleteFunc(slices.Clone(u.Keys), func(key minioiam.Key) bool {
+		item := "key " + key.Access
+		return m.ledger.changedHere(item) || m.ledger.current(item, keyDigest(u.Name, key)) && failed == ""
+	})
+	item, source := "user "+u.Name, m.userDigest(u)
+	if m.ledger.changedHere(item) || m.ledger.current(item, source) && slices.Equal(old.Policies, policies) && slices.Equal(old.Groups, groups) {
+		// The user keeps its permissions, so a disabled key would work between its creation and the next request.
+		keys = slices.DeleteFunc(keys, func(key minioiam.Key) bool { return key.Disabled || failed != "" })
+		return m.putKeys(ctx, u.Name, keys, owners, false)
 	}
+	if err := m.ledger.open(ctx, item, source); err != nil {
+		return err
+	}
+	if err := m.resetUser(ctx, u, old); err != nil {
+		return err
+	}
+	if err := m.putKeys(ctx, u.Name, keys, owners, failed != ""); err != nil {
+		return err
+	}
+	_, err = m.client.ChangeUser(ctx, u.Name, api.UserChange{Policies: &policies, Groups: &groups})
 	return err
 }
 
@@ -305,7 +337,7 @@ func (m *userImport) checkUser(u minioiam.User, stored control.User, owners map[
 	return nil
 }
 
-// resetUser leaves a user without permissions. A new one gets only the key of its own name, if it has that.
+// resetUser leaves a user without permissions. A new one has no keys either.
 func (m *userImport) resetUser(ctx context.Context, u minioiam.User, old *api.User) error {
 	none := []string{}
 	if old != nil {
@@ -317,19 +349,38 @@ func (m *userImport) resetUser(ctx context.Context, u minioiam.User, old *api.Us
 		return err
 	}
 	create := api.UserCreate{Name: u.Name, ID: importedID(u.Name), DisplayName: m.displayName(u.Name), Policies: &none}
-	if u.Keys[0].Access == u.Name {
-		create.AccessKey = u.Keys[0].Access
-		create.SecretKey = u.Keys[0].Secret
-	}
 	created, err := m.client.CreateUser(ctx, create)
-	if err != nil || create.AccessKey != "" {
+	if err != nil {
 		return err
 	}
 	return m.client.DeleteAccessKey(ctx, created.AccessKey)
 }
 
+// putKeys creates keys of a user, and disables those that the source has disabled, or all.
+func (m *userImport) putKeys(ctx context.Context, user string, keys []minioiam.Key, owners map[string]string, disableAll bool) error {
+	for _, key := range keys {
+		err := m.putKey(ctx, user, key, owners)
+		if err == nil && (key.Disabled || disableAll) {
+			_, err = m.client.SwitchAccessKey(ctx, key.Access, true)
+		}
+		if err == nil {
+			continue
+		}
+		if err := m.refused("key", key.Access, err); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // putKey creates a key. One that the user has already is replaced, because its secret cannot be compared.
 func (m *userImport) putKey(ctx context.Context, user string, key minioiam.Key, owners map[string]string) error {
+	if owner := cmp.Or(owners[key.Access], user); owner != user {
+		return ais.Errorf(ais.Exists, "it belongs to %s in ais", owner)
+	}
+	if err := m.ledger.open(ctx, "key "+key.Access, keyDigest(user, key)); err != nil {
+		return err
+	}
 	if owners[key.Access] == user {
 		if err := m.client.DeleteAccessKey(ctx, key.Access); err != nil {
 			return err
