@@ -457,7 +457,7 @@ type Arrival struct {
 	Replaces Stamp // Modified of the record or tombstone that the version must have here; zero for none
 }
 
-// The values of a bucket's property compression. Bucket.Compression has "" for CompressionOff.
+// The values of a bucket's property compression.
 const (
 	CompressionZstd = "zstd"
 	CompressionOff  = "off"

@@ -453,7 +453,7 @@ type Bucket struct {
 	Region      string            `json:"region,omitempty"`
 	Properties  map[string]string `json:"properties,omitempty"` // documents kept for the S3 dialect
 
-	// Compression is that of new writes: CompressionZstd, or "" for none.
+	// Compression is that of new writes: CompressionZstd, CompressionOff if a user has declined it, or "" for none.
 	Compression string `json:"compression,omitempty"`
 	// ExpectWriteSeconds is how long the bucket may go without a write before the cluster warns, or 0. While it is set,
 	// WrittenUnix is when that began, or about when the last object was written. Writes do not change Revision.

@@ -104,6 +104,11 @@ func completePlan(p *bench.Plan, g *globals, pids string) error {
 	if g.sessionToken != "" || g.bearerToken != "" {
 		return usagef("the benchmark needs an access key, not temporary credentials or a token")
 	}
+	bucket, err := parseBucket(p.Bucket)
+	if err != nil {
+		return err
+	}
+	p.Bucket = bucket
 	p.Endpoint, p.AccessKey, p.SecretKey = g.endpoint, g.accessKey, g.secretKey
 	if strings.HasPrefix(p.Endpoint, "https://") {
 		trust, err := g.trusted()

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/userinput"
 )
 
 func newBlock(s Surroundings, g *globals) *cobra.Command {
@@ -93,7 +94,7 @@ func newBlockCreate(s Surroundings, g *globals) *cobra.Command {
 			return r.CreateDevice(c.Context(), create)
 		}),
 	}
-	c.Flags().Var(bytesFlag{&create.Size}, "size", "size of the device, a multiple of 512 bytes (required)")
+	c.Flags().Var(bytesFlag{&create.Size}, "size", "size of the device, rounded up to a multiple of 512 bytes (required)")
 	c.Flags().Var(bytesFlag{&chunkSize}, "chunk-size", "unit of storage, a power of two from 4KiB to 128KiB; it cannot change later (default: 16KiB)")
 	c.Flags().Lookup("size").DefValue, c.Flags().Lookup("chunk-size").DefValue = "", ""
 	c.Flags().IntVar(&create.Copies, "copies", 0, "number of replicas; it cannot change later (default: as in bucket.policy)")
@@ -202,10 +203,13 @@ func printDevice(s Surroundings, g *globals, d *api.Device) error {
 }
 
 func newBlockResize(s Surroundings, g *globals) *cobra.Command {
+	var text string
 	var size int64
+	var adds bool
 	c := &cobra.Command{
 		Use:               "resize NAME {SIZE | --size SIZE}",
 		Short:             "Grow a device, also while it is in use",
+		Example:           "  ais block resize vm1 40GiB\n  ais block resize vm1 +20GiB",
 		Args:              cobra.RangeArgs(1, 2),
 		ValidArgsFunction: completeArgs(g, completeDevice),
 		PreRunE: func(c *cobra.Command, args []string) (err error) {
@@ -213,18 +217,26 @@ func newBlockResize(s Surroundings, g *globals) *cobra.Command {
 				return usagef("give the new size once, for example: ais block resize %s 40GiB", args[0])
 			}
 			if len(args) == 2 {
-				if size, err = parseBytes(args[1]); err != nil {
-					return usageError{err}
-				}
+				text = args[1]
+			}
+			text, adds = strings.CutPrefix(strings.TrimSpace(text), "+")
+			if size, err = userinput.Size(text); err != nil {
+				return usageError{err}
 			}
 			return nil
 		},
 		RunE: showingDevice(s, g, func(c *cobra.Command, r *remote, args []string) (*api.Device, error) {
-			return r.ChangeDevice(c.Context(), args[0], api.DeviceChange{Size: &size})
+			if !adds {
+				return r.ChangeDevice(c.Context(), args[0], api.DeviceChange{Size: &size})
+			}
+			d, err := r.Device(c.Context(), args[0])
+			if err != nil {
+				return nil, err
+			}
+			return api.IfMatch(r.Client, d.ETag).ChangeDevice(c.Context(), args[0], api.DeviceChange{Size: new(d.Size + size)})
 		}),
 	}
-	c.Flags().Var(bytesFlag{&size}, "size", "new size of the device")
-	c.Flags().Lookup("size").DefValue = ""
+	c.Flags().StringVar(&text, "size", "", "new `size` of the device, or with a leading + what to add")
 	return c
 }
 

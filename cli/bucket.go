@@ -32,12 +32,13 @@ func newBucketCreate(s Surroundings, g *globals) *cobra.Command {
 		Short:   "Create buckets",
 		Example: "  ais bucket create photos\n  ais bucket create archive --policy ec=4+2",
 		Args:    cobra.MinimumNArgs(1),
-		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) (err error) {
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
+			names, err := parseBuckets(args)
+			if err != nil {
+				return err
+			}
 			var made []*api.Bucket
-			for _, arg := range args {
-				if create.Name, err = parseBucket(arg); err != nil {
-					return err
-				}
+			for _, create.Name = range names {
 				b, err := r.CreateBucket(c.Context(), create)
 				if err != nil {
 					return needsPermission(err, "create bucket "+create.Name, "s3:CreateBucket")
@@ -174,6 +175,9 @@ Object Lock cannot be turned off again. A convert job applies a new policy to th
 }
 
 func parseBucketChange(args []string) (change api.BucketChange, err error) {
+	if err := checkRepeatedKeys(args); err != nil {
+		return change, err
+	}
 	for _, arg := range args {
 		key, value, ok := strings.Cut(arg, "=")
 		if !ok {

@@ -106,6 +106,9 @@ func printChanged(s Surroundings, g *globals, change api.SettingsChange, setting
 }
 
 func parseConfigChange(args []string, reset bool) (api.SettingsChange, error) {
+	if err := checkRepeatedKeys(args); err != nil {
+		return nil, err
+	}
 	change := api.SettingsChange{}
 	for _, arg := range args {
 		key, value, ok := strings.Cut(arg, "=")

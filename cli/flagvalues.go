@@ -2,7 +2,6 @@ package cli
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -12,7 +11,7 @@ import (
 )
 
 // acceptTypedValues lets the duration, boolean and integer flags of c and of all commands below it
-// take the forms of package userinput, such as 7d and yes.
+// take the forms of package userinput, such as 7d and yes. Every flag that has one value refuses a second.
 func acceptTypedValues(c *cobra.Command) {
 	wrap := func(f *pflag.Flag) {
 		switch f.Value.Type() {
@@ -23,6 +22,9 @@ func acceptTypedValues(c *cobra.Command) {
 			f.Value = typedFlag{f.Value, canonical(userinput.Bool)}
 		case "int", "int32", "int64", "uint", "uint16", "uint32", "uint64":
 			f.Value = typedFlag{f.Value, canonical(userinput.Int)}
+		}
+		if _, collects := f.Value.(pflag.SliceValue); !collects && f.Value.Type() != "stringToString" {
+			f.Value = &singleFlag{Value: f.Value}
 		}
 	}
 	// Until cobra parses a command line, the two sets are disjoint and hold no inherited flags.
@@ -53,6 +55,33 @@ func (f typedFlag) Set(s string) error {
 	return nil
 }
 
+// singleFlag refuses to replace a value that the command line has given.
+type singleFlag struct {
+	pflag.Value
+	given *string
+}
+
+func (f *singleFlag) Set(s string) error {
+	if f.given != nil && *f.given != s {
+		return fmt.Errorf("%q follows %q, but the flag takes one value", s, *f.given)
+	}
+	f.given = &s
+	return f.Value.Set(s)
+}
+
+// checkRepeatedKeys refuses KEY=VALUE arguments that give one key two values.
+func checkRepeatedKeys(args []string) error {
+	first := map[string]string{}
+	for _, arg := range args {
+		key, _, _ := strings.Cut(arg, "=")
+		if earlier, repeated := first[key]; repeated && earlier != arg {
+			return usagef("%.100s is given twice: it takes one value", key)
+		}
+		first[key] = arg
+	}
+	return nil
+}
+
 func canonical[T any](parse func(string) (T, error)) func(string) (string, error) {
 	return func(s string) (string, error) {
 		v, err := parse(s)
@@ -66,13 +95,4 @@ func shortDuration(s string) string {
 		return "0"
 	}
 	return strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(s)
-}
-
-// parseBytes reads the value of a size flag.
-func parseBytes(s string) (int64, error) {
-	n, err := userinput.Size(s)
-	if f, e := strconv.ParseFloat(s, 64); err != nil && e == nil && f >= 0 && f <= 1<<62 {
-		return int64(f), nil // released flags round a bare fraction down
-	}
-	return n, err
 }

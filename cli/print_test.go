@@ -20,27 +20,6 @@ func TestSizes(t *testing.T) {
 	}
 }
 
-func TestParseBytes(t *testing.T) {
-	for s, want := range map[string]int64{"0": 0, "4096": 4096, "4KiB": 4096, "4k": 4096, "4K": 4096, "4KB": 4000,
-		"1.5MiB": 3 << 19, "64MiB": 64 << 20, "1GB": 1e9, "2TiB": 2 << 40, "12B": 12, " 1 GiB ": 1 << 30, "1.5": 1, "1e3": 1000, ".5k": 512, "1,5GiB": -1} {
-		got, err := parseBytes(s)
-		if want < 0 {
-			if err == nil {
-				t.Errorf("%q: got %d, want an error", s, got)
-			}
-			continue
-		}
-		if err != nil || got != want {
-			t.Errorf("%q: got %d, %v; want %d", s, got, err, want)
-		}
-	}
-	for _, s := range []string{"", "x", "1XiB", "-1", "1e99", "NaN", "1KiBi", "KiB", "1ib"} {
-		if got, err := parseBytes(s); err == nil {
-			t.Errorf("%q: got %d, want an error", s, got)
-		}
-	}
-}
-
 func TestTableAlignsAndEscapes(t *testing.T) {
 	tb := table{headers: []string{"NAME", "SIZE"}, underline: true}
 	tb.add("a", "1B")

@@ -171,6 +171,12 @@ func readStart(args []string, bucket string) (*job.Kind, api.XactionStart, error
 	case bucket != "" && (!k.BucketOptional || k.Scope == job.OfBucket && len(given) > 0):
 		return nil, start, usagef("--bucket does not apply here; usage: ais start %s", usageOf(k))
 	}
+	if bucket != "" {
+		var err error
+		if start.Bucket, err = parseBucket(bucket); err != nil {
+			return nil, start, err
+		}
+	}
 	for i, a := range wanted {
 		switch {
 		case i >= len(given) && a.required:

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"github.com/ais/ais/internal/userinput"
 )
 
 // units is how byte counts are printed.
@@ -60,6 +62,6 @@ func (f bytesFlag) String() string {
 }
 func (f bytesFlag) Type() string { return "size" }
 func (f bytesFlag) Set(s string) (err error) {
-	*f.n, err = parseBytes(s)
+	*f.n, err = userinput.Size(s)
 	return err
 }

@@ -66,7 +66,7 @@ func (p *Provisioner) Apply(ctx context.Context) (err error) {
 	if p.record, err = readRecord(p.FS, p.Dir, p.Log); err != nil {
 		return err
 	}
-	for _, step := range []func(context.Context) error{p.applyRootKey, p.applySettings, p.applyBuckets, p.applyFolders} {
+	for _, step := range []func(context.Context) error{p.applyRootKey, p.applySettings, p.applyCompression, p.applyBuckets, p.applyFolders} {
 		if err := p.persist(ctx, step); err != nil {
 			return err
 		}

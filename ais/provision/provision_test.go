@@ -159,3 +159,22 @@ func TestADamagedRecordStopsNoStart(t *testing.T) {
 	}
 	r.want(Plan{AccessKey: "second", SecretKey: "password"}, "second:password us-east-1")
 }
+
+func TestCompressionCoversTheBucketsThatHaveNotDeclinedIt(t *testing.T) {
+	r := newRig(t)
+	for _, b := range []ais.Bucket{
+		{Name: "old"},
+		{Name: "declined", Compression: ais.CompressionOff},
+		{Name: "encrypted", Properties: map[string]string{"encryption": "<ServerSideEncryptionConfiguration/>"}},
+	} {
+		r.Apply(control.NewBucket(r.View(), b))
+	}
+	if err := r.start(Plan{Settings: map[control.Name]string{control.BucketCompression: ais.CompressionZstd}}); err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]string{"old": ais.CompressionZstd, "declined": ais.CompressionOff, "encrypted": ""} {
+		if b, _ := r.View().Readable(name); b.Compression != want {
+			t.Errorf("bucket %s: got the compression %q, want %q", name, b.Compression, want)
+		}
+	}
+}

@@ -134,7 +134,7 @@ func checkBucket(b *ais.Bucket) error {
 	if b.Versioning > ais.VersioningSuspended {
 		return bad("versioning %d is unknown", b.Versioning)
 	}
-	if b.Compression != "" && b.Compression != ais.CompressionZstd {
+	if b.Compression != "" && checkBucketCompression(b.Compression) != nil {
 		return bad("compression %.40q is unknown", b.Compression)
 	}
 	size := 0

@@ -76,7 +76,10 @@ func (v *View) VisibleBuckets() []*ais.Bucket {
 // moment. ais.CompressionOff declines the latter.
 func NewBucket(v *View, b ais.Bucket) BucketCreate {
 	b.Policy = FullPolicy(cmp.Or(b.Policy, v.Config().Get(BucketPolicy).String()))
-	SetCompression(&b, cmp.Or(b.Compression, v.Config().Get(BucketCompression).Text()))
+	if b.Compression == "" && v.Config().Get(BucketCompression).Text() == ais.CompressionZstd {
+		b.Compression = ais.CompressionZstd
+	}
+	SetCompression(v, &b, b.Compression)
 	return BucketCreate{Bucket: b}
 }
 

@@ -245,3 +245,11 @@ func (s *snapshot) blockDevices(v *View) error {
 	}
 	return nil
 }
+
+// WholeSectors rounds the size of a device up. One that no device can have stays as it is, for the error to name.
+func WholeSectors(size int64) int64 {
+	if size <= 0 || size > DeviceSizeMax {
+		return size
+	}
+	return (size + sectorSize - 1) / sectorSize * sectorSize
+}

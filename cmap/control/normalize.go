@@ -25,7 +25,8 @@ func NormalizeChange(name, text, stored string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if _, err := s.parse(text); err == nil && (s.Type != TypeText || text == stored) {
+	signed := strings.HasPrefix(text, "+") // the stored form of a number allows that
+	if _, err := s.parse(text); err == nil && (s.Type != TypeText && !signed || text == stored) {
 		return text, nil
 	}
 	if s.Type == TypeText {
@@ -52,7 +53,7 @@ func CheckSettingName(name string) error {
 }
 
 func (s *Setting) normalize(text string) (string, error) {
-	zeroIsOff := []Name{BucketQuotaBytes, BucketQuotaObjects, MountpathSleep, MountpathSlow, S3UploadExpiry, UpgradeFinalizeAfter}
+	zeroIsOff := []Name{BucketQuotaBytes, BucketQuotaObjects, ECArrivalSize, MountpathSleep, MountpathSlow, S3UploadExpiry, UpgradeFinalizeAfter, VacuumCopyTime}
 	if text != "" && userinput.Off(text) && slices.Contains(zeroIsOff, s.Name) {
 		return "0", nil
 	}
@@ -94,6 +95,12 @@ func (s *Setting) normalizeText(text, stored string) (string, error) {
 		case s.Default == "":
 			return "", nil
 		}
+	}
+	switch {
+	case s.Name == RebalanceCompression && userinput.On(text):
+		return "always", nil
+	case s.Name == BucketCompression && userinput.On(text):
+		return ais.CompressionZstd, nil
 	}
 	switch s.Name {
 	case S3KMSKeys, NotifyWebhookTimeouts:

@@ -46,6 +46,8 @@ func TestListsAndWordsForOff(t *testing.T) {
 		{"s3.vault_key", "off", ""}, {"s3.vault_key", " None", ""}, {"s3.vault_key", "office", "office"}, {"s3.domain", "none", ""},
 		{"notify.webhooks", "off", ""}, {"net.trusted_proxies", "no", ""}, {"bucket.quota_bytes", "none", "0"},
 		{"rebalance.compression", "off", "never"}, {"s3.ownership", "none", "none"},
+		{"rebalance.compression", "on", "always"}, {"bucket.compression", "True", "zstd"}, {"vacuum.copy_time", "off", "0"},
+		{"rebalance.enabled", "disabled", "false"}, {"bucket.quota_bytes", "+10GiB", refused}, {"bucket.quota_objects", "+10", refused},
 		{"mountpath.sleep", "off", "0"}, {"s3.upload_expiry", "none", "0"},
 		{"s3.kms_keys", "none", refused}, {"cluster.brake", "off", refused}, {"s3.kms_keys", "A, b", "A b"},
 

@@ -1,6 +1,7 @@
 package control
 
 import (
+	"cmp"
 	"maps"
 
 	"github.com/ais/ais"
@@ -94,8 +95,12 @@ func lastingFacts(u *access.User) func(key string) []string {
 	return func(key string) []string { return facts[key] }
 }
 
-func (c BucketCreate) checkLevel(v *View) error { return checkAccessLevel(v, &c.Bucket) }
-func (c BucketUpdate) checkLevel(v *View) error { return checkAccessLevel(v, &c.Bucket) }
+func (c BucketCreate) checkLevel(v *View) error { return checkBucketLevel(v, &c.Bucket) }
+func (c BucketUpdate) checkLevel(v *View) error { return checkBucketLevel(v, &c.Bucket) }
+
+func checkBucketLevel(v *View, b *ais.Bucket) error {
+	return cmp.Or(checkAccessLevel(v, b), checkCompressionLevel(v, b))
+}
 
 // checkAccessLevel refuses the access settings that release 0.7.0 does not know. It could not read such a policy, and
 // would then let nobody into the bucket.

@@ -5,6 +5,7 @@ import (
 	"maps"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/userinput"
 )
 
 // ACLMode says what a bucket does with ACLs. It follows from the bucket's ownership controls.
@@ -20,8 +21,14 @@ const (
 
 // ParseACLMode checks the name of a mode.
 func ParseACLMode(text string) (ACLMode, error) {
+	switch on, err := userinput.Bool(text); {
+	case on:
+		return ACLsEnabled, nil
+	case err == nil:
+		return ACLsDisabled, nil
+	}
 	switch mode := ACLMode(text); mode {
-	case ACLsAuto, ACLsEnabled, ACLsDisabled, ACLsIgnored:
+	case ACLsAuto, ACLsIgnored:
 		return mode, nil
 	}
 	return "", ais.Errorf(ais.Invalid, "%.40q is not a mode of ACLs: want auto, enabled, disabled or ignored", text)

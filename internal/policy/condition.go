@@ -9,8 +9,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/ais/ais/internal/userinput"
 )
 
 // condition is one key under one operator.
@@ -73,15 +71,6 @@ func parseTime(s string) (time.Time, bool) {
 	}
 	n, err := strconv.ParseInt(s, 10, 64)
 	return time.Unix(n, 0), err == nil
-}
-
-// dateHint gives the accepted spelling of a date. parseTime must not accept more, because stored policies would then grant more.
-func dateHint(operator, text string) string {
-	t, err := userinput.Time(text, time.UTC)
-	if err != nil || !strings.Contains(operator, "Date") {
-		return ""
-	}
-	return ": write " + t.Format(time.RFC3339)
 }
 
 func readNetwork(v *value) bool {
@@ -241,7 +230,7 @@ func parseConditions(b json.RawMessage) ([]condition, error) {
 				if one.operator == nil || one.operator.read(&v) {
 					one.values = append(one.values, v)
 				} else {
-					one.doubt = fmt.Sprintf("Condition %s on %s has the invalid value %.80q", name, key, text) + dateHint(name, text)
+					one.doubt = fmt.Sprintf("Condition %s on %s has the invalid value %.80q", name, key, text)
 				}
 			}
 			if len(values) == 0 {

@@ -11,12 +11,12 @@ import (
 // numberMax bounds the length of a value, and so the cost of exact arithmetic on it.
 const numberMax = 100
 
-// Bool reads true, yes, on, 1 and false, no, off, 0 in any case, and the letters t, y, f and n.
+// Bool reads true, yes, on, enabled, 1 and false, no, off, disabled, 0 in any case, and the letters t, y, f and n.
 func Bool(s string) (bool, error) {
 	switch strings.ToLower(strings.TrimSpace(s)) {
-	case "true", "t", "yes", "y", "on", "1":
+	case "true", "t", "yes", "y", "on", "enabled", "1":
 		return true, nil
-	case "false", "f", "no", "n", "off", "0":
+	case "false", "f", "no", "n", "off", "disabled", "0":
 		return false, nil
 	}
 	return false, fmt.Errorf("%.100q is not a boolean: use true or false", s)
@@ -25,6 +25,9 @@ func Bool(s string) (bool, error) {
 // Int reads a decimal integer. It accepts 3.0 and 1e6, which JSON encoders write for whole numbers.
 // It refuses 1,000 and 1.000, whose meaning depends on the writer's locale.
 func Int(s string) (int64, error) {
+	if err := checkUnsigned(s); err != nil {
+		return 0, err
+	}
 	text := strings.TrimSpace(s)
 	n, err := strconv.ParseInt(text, 10, 64)
 	if err == nil {
@@ -51,6 +54,9 @@ func Int(s string) (int64, error) {
 // Percent reads a whole percentage from 0% to 100%. The sign may be left out, except after 1:
 // 1 could mean 1% or 100%, as 0.5 could mean 0.5% or 50%.
 func Percent(s string) (int, error) {
+	if err := checkUnsigned(s); err != nil {
+		return 0, err
+	}
 	text, signed := strings.CutSuffix(strings.TrimSpace(s), "%")
 	number, rest := cutNumber(strings.TrimSpace(text))
 	switch {
@@ -93,6 +99,14 @@ func cutNumber(s string) (number *big.Rat, rest string) {
 func scale(number *big.Rat, unit int64) *big.Int {
 	product := new(big.Int).Mul(number.Num(), big.NewInt(unit))
 	return product.Quo(product, number.Denom())
+}
+
+// checkUnsigned refuses a leading plus, by which other tools add to the present value.
+func checkUnsigned(s string) error {
+	if strings.HasPrefix(strings.TrimSpace(s), "+") {
+		return fmt.Errorf("%.100q is ambiguous: give the whole amount, without a sign", s)
+	}
+	return nil
 }
 
 func commaError(s string) error {

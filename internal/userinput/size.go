@@ -10,6 +10,9 @@ import (
 // KB, MB, GB, TB, PB and EB are powers of 1000. KiB, Ki and K and the larger units of these three forms are
 // powers of 1024. A fraction of a byte is dropped.
 func Size(s string) (int64, error) {
+	if err := checkUnsigned(s); err != nil {
+		return 0, err
+	}
 	number, rest := cutNumber(strings.TrimSpace(s))
 	name := strings.ToLower(strings.TrimSpace(rest))
 	unit := sizeUnit(name)

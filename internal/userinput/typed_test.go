@@ -27,10 +27,11 @@ func TestSize(t *testing.T) {
 	check(t, Size, map[string]int64{
 		"0": 0, "4096": 4096, "010": 10, "1B": 1, "12 bytes": 12, "64m": 64 << 20, "64mb": 64e6, "64MiB": 64 << 20,
 		"10G": 10 << 30, "10Gi": 10 << 30, "10GB": 10e9, " 10 GB\r\n": 10e9, "10\u00a0GB": 10e9, "1.1GiB": 1181116006,
-		".5k": 512, "5.MiB": 5 << 20, "+1": 1, "1e3": 1000, "1e+09": 1e9, "1EiB": 1 << 60, "1EB": 1e18, "8191PiB": 8191 << 50,
+		".5k": 512, "5.MiB": 5 << 20, "1e3": 1000, "1e+09": 1e9, "1EiB": 1 << 60, "1EB": 1e18, "8191PiB": 8191 << 50,
 	}, map[string]string{
 		"": "not a size", "MiB": "not a size", "-1": "not a size", "1..5M": "not a size", "0x10": "not a size", "1e": "not a size",
 		"1e999": "not a size", "1/2": "not a size", "1XB": "not a size", "1GiBs": "not a size", "1 000": "not a size",
+		"+20G": "without a sign", " +1": "without a sign",
 		"1.5": "add a unit", "1,5GiB": "ambiguous", "1,000": "ambiguous", "1Gbit": "bits", "100Mbps": "bits",
 		"8EiB": "too large", "9223372036854775807": "too large", "1e99": "too large", "0.0001K": "less than one byte",
 	})

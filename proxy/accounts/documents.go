@@ -13,10 +13,15 @@ import (
 // documentWarningsMax bounds the warnings about one policy document.
 const documentWarningsMax = 10
 
-// CheckDocument refuses a new identity policy that is doubtful, or that some node could not load. It also refuses a Deny
-// with an unknown key, unless the document says the same as stored, the one that it replaces. It warns of restrictions
-// that cannot match.
-func CheckDocument(call *Call, document []byte, stored string) error {
+// AcceptDocument returns a new identity policy as it is to be stored. It refuses one that is doubtful, or that some node
+// could not load. It also refuses a Deny with an unknown key, unless the document says the same as stored, the one that it
+// replaces. It warns of restrictions that cannot match.
+func AcceptDocument(call *Call, written, stored string) (string, error) {
+	document := policy.NormalizeDates([]byte(written))
+	return string(document), checkDocument(call, document, stored)
+}
+
+func checkDocument(call *Call, document []byte, stored string) error {
 	if err := userinput.CheckJSON(document); err != nil {
 		return ais.NounErrorf(ais.Invalid, ais.NounPolicy, "policy document: %w", err)
 	}
@@ -40,14 +45,17 @@ func sameJSON(a, b []byte) bool {
 	return json.Unmarshal(a, &first) == nil && json.Unmarshal(b, &second) == nil && reflect.DeepEqual(first, second)
 }
 
-func checkInlineChange(call *Call, change map[string]json.RawMessage, stored map[string]string) error {
+// acceptInlineChange replaces each document by the result of AcceptDocument.
+func acceptInlineChange(call *Call, change map[string]json.RawMessage, stored map[string]string) error {
 	for name, document := range change {
 		if string(document) == "null" {
 			continue
 		}
-		if err := CheckDocument(call, document, stored[name]); err != nil {
+		accepted, err := AcceptDocument(call, string(document), stored[name])
+		if err != nil {
 			return ais.NounErrorf(ais.Invalid, ais.NounPolicy, "policy %q: %w", name, err)
 		}
+		change[name] = json.RawMessage(accepted)
 	}
 	return nil
 }

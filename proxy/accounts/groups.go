@@ -43,7 +43,7 @@ func (s *Service) PutGroup(call *Call, name string, in api.GroupChange) (none ap
 	if old, ok := s.config.State.View().Group(name); ok {
 		stored = old.Inline
 	}
-	if err := checkInlineChange(call, in.Inline, stored); err != nil {
+	if err := acceptInlineChange(call, in.Inline, stored); err != nil {
 		return none, err
 	}
 	var g control.Group

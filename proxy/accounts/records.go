@@ -9,7 +9,7 @@ import (
 )
 
 // These operations are for IAM and mc admin, which edit a copy of a whole record. A record of revision 0 is new, and an
-// outdated revision fails with kind Precondition. A new policy document in a record must have passed CheckDocument.
+// outdated revision fails with kind Precondition. A new policy document in a record must come from AcceptDocument.
 
 // CreateBareUser creates a user without rights and without an access key.
 func (s *Service) CreateBareUser(call *Call, name string, labels *control.Labels) error {

@@ -23,7 +23,7 @@ func archiveNotes(ctx context.Context, view *control.View, objects archive.Liste
 // CompressionNotes names the buckets that encrypt their objects before they could be compressed.
 func CompressionNotes(buckets []*ais.Bucket) (notes []string) {
 	for _, b := range buckets {
-		if b.Compression != "" && b.Properties["encryption"] != "" {
+		if b.Compression == ais.CompressionZstd && b.Properties["encryption"] != "" {
 			notes = append(notes, fmt.Sprintf("bucket %s has compression and default encryption: encrypted objects gain nothing; "+
 				"run 'ais bucket props %[1]s compression=off'", b.Name))
 		}

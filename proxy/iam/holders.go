@@ -86,12 +86,10 @@ func listHolders(r *request) ([]element, error) {
 	return append(result, users, groups, parent("PolicyRoles")), nil
 }
 
-func putInline(r *request, holder *record) error {
-	document := r.Form.Get("PolicyDocument")
+func putInline(r *request, holder *record) (err error) {
 	name := r.Form.Get("PolicyName")
-	stored := holder.inline[name]
-	holder.inline[name] = document
-	return accounts.CheckDocument(r.call, []byte(document), stored)
+	holder.inline[name], err = accounts.AcceptDocument(r.call, r.Form.Get("PolicyDocument"), holder.inline[name])
+	return err
 }
 
 // inlineName returns the parameter PolicyName if the holder has that inline policy.

@@ -72,11 +72,11 @@ func createPolicy(r *request) ([]element, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := control.PolicyDocument{Name: r.Form.Get("PolicyName"), Document: r.Form.Get("PolicyDocument"), Labels: labels}
+	p := control.PolicyDocument{Name: r.Form.Get("PolicyName"), Labels: labels}
 	if old, err := policy.find(r.service.view(), p.Name); err == nil && old.builtIn() {
 		return nil, alreadyExists.errorf("%s is built in: choose another name", old)
 	}
-	if err := accounts.CheckDocument(r.call, []byte(p.Document), ""); err != nil {
+	if p.Document, err = accounts.AcceptDocument(r.call, r.Form.Get("PolicyDocument"), ""); err != nil {
 		return nil, err
 	}
 	if err := r.accounts.StorePolicy(r.call, p); err != nil {

@@ -19,12 +19,11 @@ func createVersion(r *request) ([]element, error) {
 		return nil, validationError.errorf("ais keeps only the default version of a policy: SetAsDefault must be true")
 	}
 	var created element
-	err := r.edit(func(r *request, p *record) error {
-		stored := p.document
-		p.document = r.Form.Get("PolicyDocument")
+	err := r.edit(func(r *request, p *record) (err error) {
+		p.document, err = accounts.AcceptDocument(r.call, r.Form.Get("PolicyDocument"), p.document)
 		p.labels.Edits++
 		created = showVersion(p)
-		return accounts.CheckDocument(r.call, []byte(p.document), stored)
+		return err
 	})
 	return []element{created}, err
 }

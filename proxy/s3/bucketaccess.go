@@ -13,16 +13,21 @@ import (
 
 // The documents of a bucket that say who may do what. They lie in its properties, where package access reads them.
 
-// bucketPolicy is kept as it was sent, less a byte order mark. It cannot be read without the name of the bucket: checkPolicy does that.
+// bucketPolicy is kept as parseBucketPolicy returns it. It cannot be read without the name of the bucket: checkPolicy does that.
 var bucketPolicy = bucketDocument[[]byte]{
 	property:    access.PolicyProperty,
 	missing:     codeNoSuchBucketPolicy,
-	parse:       func(b []byte) (*[]byte, error) { return new(bytes.TrimPrefix(b, []byte("\ufeff"))), nil },
+	parse:       parseBucketPolicy,
 	form:        func(b *[]byte) []byte { return *b },
 	limit:       policyBodyMax,
 	quiet:       true,
 	contentType: "application/json",
 	check:       (*request).checkPolicy,
+}
+
+// parseBucketPolicy returns the document as it was sent, but without a byte order mark, and with dates in their stored form.
+func parseBucketPolicy(b []byte) (*[]byte, error) {
+	return new(policy.NormalizeDates(bytes.TrimPrefix(b, []byte("\ufeff")))), nil
 }
 
 // policyBodyMax is more than the limit of a policy, which counts without blanks.

@@ -444,6 +444,15 @@ func TestPresigned(t *testing.T) {
 	if got := w.send(get); got.header.Get("X-Amz-Checksum-Crc32") != "NhCmhg==" {
 		t.Errorf("presigned GET with checksum mode: got headers %v", got.header)
 	}
+	for query, want := range map[string]int{"annotation&annotationName=a": 501, "part&partNumber=1": 501, "part=2": 200} {
+		get = w.request("GET", "/bucket/key?"+query, "")
+		if err := w.signer.PresignHTTP(get, time.Minute, time.Now()); err != nil {
+			t.Fatal(err)
+		}
+		if got := w.send(get); got.status != want {
+			t.Errorf("presigned GET with ?%s: got %d, want %d", query, got.status, want)
+		}
+	}
 }
 
 // TestPresignedAttributes: signers move headers into the query, where a value may hold any byte.

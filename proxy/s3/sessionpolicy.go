@@ -39,8 +39,9 @@ func checkSessionForm(form url.Values) error {
 // sessionPolicy returns the most that a session may do: what Policy or one of PolicyArns allows and none denies.
 // It is "" if the request names no policy.
 func (r *request) sessionPolicy(form url.Values) (string, error) {
-	documents := gate.One(form.Get("Policy"))
-	if p, err := policy.Parse([]byte(form.Get("Policy"))); err == nil { // Union reports the other faults
+	inline := policy.NormalizeDates([]byte(form.Get("Policy")))
+	documents := gate.One(string(inline))
+	if p, err := policy.Parse(inline); err == nil { // Union reports the other faults
 		if err := p.CheckDenials(); err != nil {
 			return "", err
 		}

@@ -106,6 +106,8 @@ func (r *request) understands(name, value []byte, writes bool) bool {
 		return string(value) != "ListDirectoryBuckets"
 	case "max-directory-buckets":
 		return false
+	case "annotation", "part": // S3 reads these with GET, so a link must not return the object instead
+		return !writes && len(value) > 0
 	case "versionId":
 		return !writes || r.op.versioned() || len(value) == 0
 	case "partNumber":

@@ -93,6 +93,14 @@ func TestBlockCommands(t *testing.T) {
 	run("rollback", "vm@two", "--force")
 	run("rm", "vm@two")
 
+	if d := show("create", "odd", "--size", "100MB"); d.Size != 100_000_256 {
+		t.Errorf("100MB became %d bytes, want the next multiple of 512", d.Size)
+	}
+	if d := show("resize", "odd", "+1KB"); d.Size != 100_001_280 {
+		t.Errorf("adding 1KB gave %d bytes, want two more sectors", d.Size)
+	}
+	run("rm", "odd")
+
 	thin := c.create(api.DeviceCreate{Name: "thin", Size: 16 << 40}) // a visit of each chunk would take hours
 	with(thin.Target, func(conn *initiator.Conn) error { return conn.Write(ctx, thin.Size-512, bytes.Repeat([]byte{1}, 512)) })
 	run("clone", "thin", "thin-copy")

@@ -120,6 +120,7 @@ func parsePolicy(check func(document []byte) (*policy.Policy, error)) parser {
 		} else {
 			document = toJSON(plain(n))
 		}
+		document = policy.NormalizeDates(document)
 		value, err := fromJSON(document)
 		if err == nil && check != nil {
 			err = checkPolicy(check(document))

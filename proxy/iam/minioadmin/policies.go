@@ -43,7 +43,8 @@ func (r *request) translate(text []byte, o miniopolicy.Options) (translated, err
 		return translated{}, malformedPolicy.errorf("policy document: %w", err)
 	}
 	t := translated{document: string(document), losses: losses, source: source.String()}
-	return t, accounts.CheckDocument(r.call, []byte(t.document), "")
+	t.document, err = accounts.AcceptDocument(r.call, t.document, "")
+	return t, err
 }
 
 // logLosses is the only report of them, because mc displays no warnings.
