@@ -3166,6 +3166,7 @@ components:
         unreadable_slots: {type: integer}
         unreadable_sets: {type: integer}
         unreadable_objects: {type: integer}
+        unknown: {type: boolean, description: "Not all targets have reported their data yet, so the figures are lower bounds."}
     Quorum:
       description: How many more nodes, or alternatively zones, can fail and leave a majority of the voters.
       type: object
@@ -3332,9 +3333,41 @@ components:
         pools: {type: array, items: {$ref: "#/components/schemas/Pool"}, description: Absent in a cluster without capacity disks.}
         plain_data: {type: boolean, description: "True while `cluster.encrypt_data` is false, so that object data travels between nodes outside TLS; absent otherwise."}
         nodes: {type: array, items: {$ref: "#/components/schemas/Node"}}
-        notes: {type: array, items: {type: string}, description: Warnings for the operator.}
+        notes: {type: array, items: {type: string}, description: "The notes of `health`, each with its steps in one line."}
+        health: {$ref: "#/components/schemas/Health"}
         buckets: {type: array, items: {$ref: "#/components/schemas/BucketTolerance"}, description: "Requires `ais-admin:ViewCluster`."}
         links: {type: array, items: {$ref: "#/components/schemas/Link"}, description: "Up to 100 links between nodes: the broken ones, and then the slow ones, the slowest first."}
+    Health:
+      type: object
+      description: The verdict on the cluster. Its severity and summary also cover the notes that the caller may not see.
+      additionalProperties: false
+      required: [severity, summary, notes]
+      properties:
+        severity: {type: string, enum: [ok, info, warning, critical]}
+        summary: {type: string, example: A node is down}
+        notes: {type: array, items: {$ref: "#/components/schemas/Note"}, description: "The causes first, and then the most severe."}
+    Note:
+      type: object
+      description: One thing that an operator should know. Programs can rely on the code, the severity and the subject; the wording may change.
+      additionalProperties: false
+      required: [code, severity, title, subject, text]
+      properties:
+        code: {type: string, example: node-down}
+        severity: {type: string, enum: [info, warning, critical]}
+        title: {type: string, description: The same for all notes of a code.}
+        subject: {type: string, description: "`cluster`, or a noun and a name.", example: node 04e7c1a2b3d4e5f6}
+        text: {type: string}
+        steps:
+          type: array
+          description: The first is the next step, and never gives up data.
+          items:
+            type: object
+            additionalProperties: false
+            required: [text]
+            properties:
+              text: {type: string}
+              command: {type: string, description: "For a shell, as it is."}
+              loses: {type: string, description: What the step gives up.}
     Link:
       type: object
       description: The way from one node to the cluster port of another.
@@ -3457,6 +3490,8 @@ components:
         version: {type: string, description: The software version.}
         seen: {type: string, format: date-time, description: When the primary last heard from it.}
         lease: {type: string, description: The remaining time of the node's lease., example: 5.2s}
+        down_since: {type: string, format: date-time, description: When the primary marked it down. A later primary does not know that.}
+        returns_at: {type: string, format: date-time, description: "Present while the node runs, but is held out because it has failed too often."}
         started: {type: string, format: date-time}
         map: {type: integer, format: int64, description: The version of the node's cluster map.}
         control: {type: integer, format: int64, description: Index of the control state that it has applied.}
@@ -3746,6 +3781,15 @@ components:
           enum: [enabled, disabling, detaching, disabled, lost, joining]
           description: A disk is `disabling` or `detaching` while its slots move away, and `lost` after a fault or a forced removal.
         error: {type: string, description: Why the disk is out of service.}
+        mount:
+          type: object
+          description: "The filesystem of a lost disk, while it is mounted. Requires `ais-admin:ViewCluster`."
+          additionalProperties: false
+          required: [device, point]
+          properties:
+            device: {type: string, example: /dev/sdb1}
+            point: {type: string, example: /srv/ais/disk2}
+            read_only: {type: boolean}
         total: {type: integer, format: int64, description: Size of the filesystem in bytes; 0 if it cannot be read.}
         free: {type: integer, format: int64, description: Bytes free on the filesystem.}
         used: {type: integer, format: int64, description: Bytes used by volumes and the index.}

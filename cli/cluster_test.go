@@ -69,16 +69,21 @@ func three() *api.Cluster {
 	a.Mountpaths, b.Why, c.Zone = []api.Mountpath{disk, disk}, "its lease ran out", ""
 	c.Mountpaths = []api.Mountpath{{State: api.StateEnabled, Total: 1 << 40, Free: 1 << 39}}
 	return &api.Cluster{ID: "c1c1c1c1c1c1c1c1", State: api.StateDegraded, Version: "v1.2.0", Primary: a.ID, Term: api.Term{Number: 5, State: "serving"},
-		Map: api.MapSummary{Generation: 2, Version: 12, Settled: 9}, Nodes: []api.Node{a, b, c}, Notes: []string{"nobody is judged for another 12s"}}
+		Map: api.MapSummary{Generation: 2, Version: 12, Settled: 9}, Nodes: []api.Node{a, b, c}, Health: &api.Health{Severity: api.SeverityWarning, Summary: "A node is down", Notes: []api.Note{
+			{Code: "node-down", Severity: api.SeverityWarning, Text: "node " + b.ID + " is down",
+				Steps: []api.Step{{Text: "Start it"}, {Text: "Or forget it", Command: "ais cluster forget " + b.ID, Loses: "its data"}}}}}}
 }
 
 // TestShowClusterByColumns: scripts cut the table by its columns.
 func TestShowClusterByColumns(t *testing.T) {
 	const page = `cluster  c1c1c1c1c1c1c1c1 is degraded
+health   warning: A node is down
 primary  1a2b000000000001 at 10.0.0.1:8080, serving, term 5
 map      version 12, settled at 9, generation 2
-note     nobody is judged for another 12s
-note     node 1a2c000000000002 (10.0.0.2) is down: its lease ran out
+note     node 1a2c000000000002 (10.0.0.2) is down [warning, node-down]
+  next   Start it.
+         Or forget it. This loses its data:
+           ais cluster forget 1a2c000000000002
 
 NODE              ROLES         STATE  VOTE     ZONE  EPOCH  ADDRESS        CAPACITY  USED  VERSION
 1a2b000000000001  proxy,target  alive  primary  r1    7      10.0.0.1:8080  200GiB    25%   v1.2.0
@@ -189,12 +194,12 @@ func TestShowJobByColumns(t *testing.T) {
 func TestFindNode(t *testing.T) {
 	nodes := three().Nodes
 	for name, want := range map[string]string{"1a2b000000000001": "1a2b000000000001", "1a2b": "1a2b000000000001", "f": "ffee000000000003",
-		"FFEE": "ffee000000000003", "10.0.0.2:8080": "1a2c000000000002", "10.0.0.2:8081": "1a2c000000000002"} {
+		"FFEE": "ffee000000000003", "10.0.0.2": "1a2c000000000002", "10.0.0.2:8080": "1a2c000000000002", "10.0.0.2:8081": "1a2c000000000002"} {
 		if n, err := findNode(nodes, name); err != nil || n.ID != want {
 			t.Errorf("%q: got %v, %v; want %s", name, n, err, want)
 		}
 	}
-	for name, kind := range map[string]ais.Kind{"": ais.NotFound, "1a2": ais.Invalid, "9": ais.NotFound, "10.0.0.2": ais.NotFound, "10.0.0.9:8080": ais.NotFound} {
+	for name, kind := range map[string]ais.Kind{"": ais.NotFound, "1a2": ais.Invalid, "9": ais.NotFound, "10.0.0.9": ais.NotFound, "10.0.0.9:8080": ais.NotFound} {
 		if n, err := findNode(nodes, name); !ais.IsKind(err, kind) {
 			t.Errorf("%q: got %v, %v; want kind %v", name, n, err, kind)
 		}

@@ -101,9 +101,9 @@ func (r *remote) learnHosts(ctx context.Context) {
 	r.hosts.learn(addresses)
 }
 
-// nodesOnHost returns the nodes that advertise a host name. An IP address names a node only with its port.
+// nodesOnHost returns the nodes that advertise a host name or an IP address, which is how the status names them.
 func nodesOnHost(nodes []api.Node, host string) (found []*api.Node) {
-	if host == "" || net.ParseIP(host) != nil {
+	if host == "" {
 		return nil
 	}
 	for i := range nodes {

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"io"
 	"math"
 	"slices"
 	"strconv"
@@ -72,6 +73,9 @@ func printCluster(s Surroundings, g *globals, cluster *api.Cluster) error {
 		return t.print(s.Stdout, false) // scripts read one table
 	}
 	printLabelled(s.Stdout, "cluster", cluster.ID+" is "+cluster.State)
+	if h := cluster.Health; h != nil && h.Severity != api.SeverityOK {
+		printLabelled(s.Stdout, "health", printable(h.Severity+": "+h.Summary))
+	}
 	printLabelled(s.Stdout, "primary", describePrimary(cluster))
 	printLabelled(s.Stdout, "map", describeMap(cluster.Map))
 	if cluster.Quorum != nil {
@@ -121,15 +125,29 @@ func printNotes(s Surroundings, g *globals, cluster *api.Cluster) {
 	if r := cluster.Rebalance; r != nil && r.State != "completed" {
 		printLabelled(s.Stdout, "job", fmt.Sprintf("rebalance %s is %s: %d%%, %d slots lacking", r.ID, r.State, r.Percent, r.Lacking))
 	}
-	for _, note := range cluster.Notes {
-		printLabelled(s.Stdout, "note", g.hosts.annotate(printable(note)))
-	}
-	for _, n := range cluster.Nodes {
-		if n.Why != "" {
-			printLabelled(s.Stdout, "note", g.hosts.annotate(fmt.Sprintf("node %s is %s: %s", n.ID, n.State, printable(n.Why))))
-		} else if n.State == "down" { // a new primary does not know the reason
-			printLabelled(s.Stdout, "note", "node "+g.hosts.annotate(n.ID)+" is down")
+	if cluster.Health == nil { // the node is not upgraded yet
+		for _, note := range cluster.Notes {
+			printLabelled(s.Stdout, "note", g.hosts.annotate(printable(note)))
 		}
+		return
+	}
+	for _, note := range cluster.Health.Notes {
+		printNote(s.Stdout, g, note)
+	}
+}
+
+// printNote gives each command a line of its own, which is never wrapped, so that it can be pasted.
+func printNote(w io.Writer, g *globals, note api.Note) {
+	printLabelled(w, "note", g.hosts.annotate(printable(fmt.Sprintf("%s [%s, %s]", note.Text, note.Severity, note.Code))))
+	label := "  next"
+	for _, step := range note.Steps {
+		if step.Command == "" {
+			printLabelled(w, label, g.hosts.annotate(printable(step.Sentence()+".")))
+		} else {
+			printLabelled(w, label, g.hosts.annotate(printable(step.Sentence()+":")))
+			notice(w, "           %s", printable(step.Command))
+		}
+		label = ""
 	}
 }
 
@@ -268,7 +286,11 @@ func printStorage(s Surroundings, g *globals, nodes []api.Node) error {
 	t := table{headers: []string{"NODE", "MOUNTPATH", "STATE", "USED", "RESERVED", "FREE", "TOTAL", "LEAVING", "MISSED", "ERROR"}}
 	for _, n := range nodes {
 		for _, m := range n.Mountpaths {
-			t.add(n.ID, orDash(m.Path), m.State, g.units.size(m.Used), g.units.size(m.Reserved), g.units.size(m.Free), g.units.size(m.Total),
+			free, total := g.units.size(m.Free), g.units.size(m.Total)
+			if m.Unmeasured() {
+				free, total = api.StateUnknown, api.StateUnknown
+			}
+			t.add(n.ID, orDash(m.Path), m.State, g.units.size(m.Used), g.units.size(m.Reserved), free, total,
 				describeLeaving(&m), strconv.FormatInt(m.Missed, 10), describeTrouble(&m))
 		}
 	}

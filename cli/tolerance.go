@@ -15,6 +15,8 @@ func toleranceCells(t *api.Tolerance) (nodes, disks string) {
 		return "-", "-"
 	case t.UnreadableSlots+t.UnreadableSets+t.UnreadableObjects > 0:
 		return "unreadable", "unreadable"
+	case t.Unknown:
+		return api.StateUnknown, api.StateUnknown
 	}
 	return fmt.Sprintf("%d/%d", t.Nodes, t.PromisedNodes), fmt.Sprintf("%d/%d", t.Disks, t.PromisedDisks)
 }

@@ -13,7 +13,7 @@ func TestShowClusterFitsThePage(t *testing.T) {
 	for _, other := range []string{version, "v0.3.0"} {
 		cluster := three()
 		note := strings.Repeat("a long note ", 20) + "ends"
-		cluster.Notes = []string{note}
+		cluster.Health.Notes[0].Text = note
 		for i := range cluster.Nodes {
 			n := &cluster.Nodes[i]
 			n.Version, n.Addresses.Public = version, "ais-0.ais-peers.storage.svc.cluster.local:8080"

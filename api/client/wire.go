@@ -156,9 +156,11 @@ type Cluster struct {
 	// Rebalance is the one that runs, or ran last; absent where the register has none.
 	Rebalance *RebalanceSummary `json:"rebalance,omitempty"`
 	Nodes     []Node            `json:"nodes"`
-	Notes     []string          `json:"notes"` // what the operator should know
-	Buckets   []BucketTolerance `json:"buckets,omitempty"`
-	Quorum    *Quorum           `json:"quorum,omitempty"`
+	Notes     []string          `json:"notes"` // those of Health, each in one line
+	// Health is absent in the reply of a release before 0.8.0.
+	Health  *Health           `json:"health,omitempty"`
+	Buckets []BucketTolerance `json:"buckets,omitempty"`
+	Quorum  *Quorum           `json:"quorum,omitempty"`
 	// Repair is absent while a target runs a release that cannot report it.
 	Repair *Repair `json:"repair,omitempty"`
 	// Pools is absent in a cluster without capacity disks.
@@ -211,6 +213,10 @@ type Node struct {
 	// primary knows.
 	Seen  *time.Time `json:"seen,omitempty"`
 	Lease string     `json:"lease,omitempty"`
+	// DownSince is when the primary marked the node down. ReturnsAt is set while the node runs, but is held out because it
+	// has failed too often.
+	DownSince time.Time `json:"down_since,omitzero"`
+	ReturnsAt time.Time `json:"returns_at,omitzero"`
 	// The rest is what the node says of itself.
 	Started    *time.Time  `json:"started,omitempty"`
 	Map        int64       `json:"map,omitempty"`     // version of the map that it goes by
@@ -297,7 +303,12 @@ type Mountpath struct {
 	Reopening *Reopening `json:"reopening,omitempty"`
 	// Pool is PoolMain or PoolCapacity.
 	Pool string `json:"pool,omitempty"`
+	// Mount is set for a lost disk whose filesystem is still mounted.
+	Mount *Mount `json:"mount,omitempty"`
 }
+
+// Unmeasured reports whether a disk serves, but has not told its capacity in time.
+func (m Mountpath) Unmeasured() bool { return m.State == StateEnabled && m.Total == 0 && m.Free == 0 }
 
 // MountpathChange says about which disk something is done, and how.
 type MountpathChange struct {

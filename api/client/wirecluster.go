@@ -60,6 +60,9 @@ type Tolerance struct {
 	UnreadableSlots   int `json:"unreadable_slots,omitempty"`
 	UnreadableSets    int `json:"unreadable_sets,omitempty"`
 	UnreadableObjects int `json:"unreadable_objects,omitempty"`
+
+	// Unknown says that not all targets have reported their data yet. Nodes, Disks and Zones are then lower bounds.
+	Unknown bool `json:"unknown,omitempty"`
 }
 
 // Quorum is how many nodes, or else how many zones, may fail now and leave a majority of the voters.

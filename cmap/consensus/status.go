@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/cmap/consensus/detector"
 	"github.com/ais/ais/cmap/consensus/leadership"
 	"github.com/ais/ais/cmap/links"
 )
@@ -31,7 +32,7 @@ type Status struct {
 	LeaseUntil  ais.Instant // on the own clock; 0: no lease
 	Refused     map[string]uint64
 	Holds       []string   // of a primary: what the judge waits for, and why
-	Sightings   []Sighting // of a primary: the nodes that it has heard, by id; up to a tick old, and shared by the statuses of that tick
+	Sightings   []Sighting // of a primary: the nodes that it has heard or that are down, by id; up to a tick old, and shared by the statuses of that tick
 	MayReassign bool       // of a primary: every lease of its predecessors has run out
 
 	Links []links.Link // of a primary: those that are broken or slow; shared like Sightings
@@ -40,9 +41,10 @@ type Status struct {
 // Sighting is what a primary knows of a node. Instants are on the primary's clock.
 type Sighting struct {
 	Node       ais.NodeID
-	At         ais.Instant // when its renewal came last
+	At         ais.Instant // when its renewal came last; 0 if none has
 	LeaseUntil ais.Instant // when its lease must have run out
 	Why        string      // why it was judged as it was; "" if it was not
+	detector.Outlook
 }
 
 // Status gives it.
@@ -87,10 +89,10 @@ func (m *Machine) newOverview() overview {
 	for i := range nodes {
 		n := &nodes[i]
 		at, seen := o.seen[n.ID]
-		if !seen {
+		if !seen && n.State != cmap.Down {
 			continue
 		}
-		sighting := Sighting{Node: n.ID, At: at, LeaseUntil: o.grantor.Expiry(n.ID)}
+		sighting := Sighting{Node: n.ID, At: at, LeaseUntil: o.grantor.Expiry(n.ID), Outlook: o.judge.Outlook(m.now, n.ID)}
 		if n.State != cmap.Alive { // or the reason is of an earlier verdict
 			sighting.Why = o.why[n.ID]
 		}

@@ -399,7 +399,7 @@ func (s *story) why(id ais.NodeID) {
 			continue
 		}
 		for _, seen := range m.machine.Status().Sightings {
-			if seen.Node == id {
+			if seen.Node == id && seen.At != 0 {
 				fmt.Fprintf(&s.out, "%s: %s\n", name(id), seen.Why)
 			}
 		}

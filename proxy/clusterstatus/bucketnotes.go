@@ -3,7 +3,6 @@ package clusterstatus
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -16,48 +15,52 @@ import (
 	"github.com/ais/ais/xact/replicate"
 )
 
-func archiveNotes(ctx context.Context, view *control.View, objects archive.Lister) []string {
-	return Bounded(archive.Notes(ctx, view, objects, time.Now()))
+func archiveNotes(ctx context.Context, view *control.View, objects archive.Lister) []note {
+	return bounded(codeArchive.notes(archive.Notes(ctx, view, objects, time.Now())))
 }
 
 // CompressionNotes names the buckets that encrypt their objects before they could be compressed.
-func CompressionNotes(buckets []*ais.Bucket) (notes []string) {
+func CompressionNotes(buckets []*ais.Bucket) []string { return lines(compressionNotes(buckets)) }
+
+func compressionNotes(buckets []*ais.Bucket) (notes []note) {
 	for _, b := range buckets {
 		if b.Compression == ais.CompressionZstd && b.Properties["encryption"] != "" {
-			notes = append(notes, fmt.Sprintf("bucket %s has compression and default encryption: encrypted objects gain nothing; "+
-				"run 'ais bucket props %[1]s compression=off'", b.Name))
+			notes = append(notes, codeCompressionWasted.note(ofBucket(b.Name), "bucket %s has compression and default encryption: encrypted objects gain nothing", b.Name).
+				step("Turn compression off", "ais bucket props "+b.Name+" compression=off"))
 		}
 	}
-	return Bounded(notes)
+	return bounded(notes)
 }
 
 // overdueNotes names every bucket whose expected write has not come. Each was asked for, so none is left out.
-func overdueNotes(view *control.View, now time.Time) (notes []string) {
+func overdueNotes(view *control.View, now time.Time) (notes []note) {
 	for _, b := range view.VisibleBuckets() {
 		if b.WriteOverdue(now) {
-			notes = append(notes, fmt.Sprintf("bucket %s expects a write every %s, but has had none since %s: check the program that writes to it",
-				b.Name, control.FormatExpectWrite(b.ExpectWrite()), time.UnixMilli(b.WrittenUnix).UTC().Format(time.RFC3339)))
+			notes = append(notes, codeWriteOverdue.note(ofBucket(b.Name), "bucket %s expects a write every %s, but has had none since %s",
+				b.Name, control.FormatExpectWrite(b.ExpectWrite()), time.UnixMilli(b.WrittenUnix).UTC().Format(time.RFC3339)).
+				step("Check the program that writes to it", ""))
 		}
 	}
 	return notes
 }
 
 // replicationNotes names the buckets whose replication needs an operator.
-func replicationNotes(view *control.View) (notes []string) {
+func replicationNotes(view *control.View) (notes []note) {
 	for _, b := range view.Buckets() {
 		if b.ReplicatesTo() == "" {
 			continue
 		}
 		if s, err := replicate.StatusOf(view, b, time.Now()); err == nil && s.Failing {
-			notes = append(notes, fmt.Sprintf("the replication of bucket %s is failing, with a lag of %s: see 'ais show replication %s'", b.Name, s.Lag, b.Name))
+			notes = append(notes, codeReplicationFails.note(ofBucket(b.Name), "the replication of bucket %s is failing, with a lag of %s", b.Name, s.Lag).
+				step("Find the cause", "ais show replication "+b.Name))
 		}
 	}
-	return Bounded(notes)
+	return bounded(notes)
 }
 
 // unreplicatedNotes names the buckets of a cluster that replication leaves out, once any bucket is replicated. The files
 // of a single node can be copied instead, and a cached bucket has its objects in the backend.
-func unreplicatedNotes(view *control.View) []string {
+func unreplicatedNotes(view *control.View) []note {
 	replicated := false
 	var names []string
 	for _, b := range view.VisibleBuckets() {
@@ -72,51 +75,51 @@ func unreplicatedNotes(view *control.View) []string {
 	if !replicated || len(names) == 0 || len(view.Map().Nodes()) < 2 {
 		return nil
 	}
-	list := strings.Join(names[:min(len(names), bucketNotesMax)], ", ")
-	if more := len(names) - bucketNotesMax; more > 0 {
-		list += fmt.Sprintf(" and %d more", more)
-	}
-	return []string{fmt.Sprintf("some buckets are not replicated to a remote (%s): run 'ais bucket props BUCKET replicate=REMOTE/BUCKET'", list)}
+	return []note{codeNotReplicated.note(ofCluster, "some buckets are not replicated to a remote (%s)", someOf(names, bucketNotesMax)).
+		step("For each that has no other backup, run 'ais bucket props BUCKET replicate=REMOTE/BUCKET'", "")}
 }
 
 // hiddenSnapshotNotes names the snapshots that S3 clients cannot read.
-func hiddenSnapshotNotes(view *control.View) (notes []string) {
+func hiddenSnapshotNotes(view *control.View) (notes []note) {
 	for _, b := range view.Buckets() {
 		for _, s := range b.Snapshots {
 			if !control.IsRemoved(b) && control.SnapshotHidden(view, b, s.Name) {
-				notes = append(notes, fmt.Sprintf("snapshot %[1]s@%[2]s is hidden from S3 clients, because the name %[1]s--%[2]s is taken or too long: rename a bucket", b.Name, s.Name))
+				notes = append(notes, codeSnapshotHidden.note(ofBucket(b.Name), "snapshot %[1]s@%[2]s is hidden from S3 clients, because the name %[1]s--%[2]s is taken or too long", b.Name, s.Name).
+					step("Rename a bucket", ""))
 			}
 		}
 	}
-	return Bounded(notes)
+	return bounded(notes)
 }
 
 // deviceNotes names the devices that wait for an operator, and those without CHAP.
-func deviceNotes(view *control.View) (notes []string) {
+func deviceNotes(view *control.View) (notes []note) {
 	var open []string
 	for _, d := range view.Devices() {
 		if d.State == control.DeviceRemoving {
 			continue
 		}
 		if d.Offline != "" {
-			notes = append(notes, fmt.Sprintf("device %s is offline: %s; see 'ais block accept-loss --help'", d.Name, d.Offline))
+			notes = append(notes, codeDeviceOffline.note("device "+d.Name, "device %s is offline: %s", d.Name, d.Offline).
+				step("Bring back the nodes and disks that are away, if there are any", "").
+				lastResort("Otherwise put the device back into service, and check its filesystem", "ais block accept-loss "+d.Name, "the writes that the device lacks"))
 		}
 		if d.Access.CHAPUser == "" {
 			open = append(open, d.Name)
 		}
 	}
 	if len(open) == 0 {
-		return Bounded(notes)
+		return bounded(notes)
 	}
-	return append(Bounded(notes), fmt.Sprintf("any host can read and write %s without CHAP (%.200s): see 'ais block access --help'",
-		plural.Of(len(open), "device"), strings.Join(open, " ")))
+	return append(bounded(notes), codeNoCHAP.note(ofCluster, "any host can read and write %s without CHAP (%.200s)", plural.Of(len(open), "device"), strings.Join(open, " ")).
+		step("For each, run 'ais block access NAME --chap-user USER'", ""))
 }
 
 // backlogNotesMax is how many destinations the status names.
 const backlogNotesMax = 5
 
 // backlogNotes describes the longest backlogs. Errors name addresses, which only administrators see.
-func backlogNotes(primary *PrimaryReport, admin bool) (notes []string) {
+func backlogNotes(primary *PrimaryReport, admin bool) (notes []note) {
 	if primary == nil {
 		return nil
 	}
@@ -124,15 +127,15 @@ func backlogNotes(primary *PrimaryReport, admin bool) (notes []string) {
 		return cmp.Or(cmp.Compare(b.Waiting, a.Waiting), cmp.Compare(a.Destination, b.Destination))
 	})
 	for _, b := range all[:min(len(all), backlogNotesMax)] {
-		note := fmt.Sprintf("events for %s have failed since %s, and take disk space until they are delivered (%d waiting)",
+		n := codeEventsFail.note("destination "+b.Destination, "events for %s have failed since %s, and take disk space until they are delivered (%d waiting)",
 			b.Destination, b.Since.UTC().Format(time.RFC3339), b.Waiting)
 		if admin {
-			note += ": " + b.Error
+			n.text += ": " + b.Error
 		}
-		notes = append(notes, note)
+		notes = append(notes, n.step("Start the receiver, or correct its address or password", ""))
 	}
 	if more := len(all) - backlogNotesMax; more > 0 {
-		notes = append(notes, fmt.Sprintf("events fail for %d more webhooks or brokers", more))
+		notes = append(notes, codeEventsFail.note(ofCluster, "events fail for %d more webhooks or brokers", more))
 	}
 	return notes
 }

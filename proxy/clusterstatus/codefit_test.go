@@ -18,7 +18,7 @@ func TestAPolicyThatDoesNotFitNamesOneThatDoes(t *testing.T) {
 		for _, n := range d.m.Members() {
 			d.nodes = append(d.nodes, spread.Empty(n.ID, c.disks))
 		}
-		note := d.misfit(ais.Policy{Data: 4, Parity: 2, Copies: 3})
+		note := strings.Join(lines(d.misfit(ais.Policy{Data: 4, Parity: 2, Copies: 3})), "\n")
 		if _, got, _ := strings.Cut(note, "change the policy to "); got != c.want {
 			t.Errorf("ec=4+2 on %d nodes with %d disks each: got %q, want the advice %q", c.nodes, c.disks, note, c.want)
 		}

@@ -25,9 +25,10 @@ func TestFailingRequestsDegradeTheCluster(t *testing.T) {
 		"spread by a balancer": {[]surveyed{node(2, 10, "y", 0), node(3, 10, "x", 1), node(2, 10, "y", 2)},
 			"requests keep failing: 7 of 30 in the last minute, most often because y"},
 	} {
-		c := api.Cluster{State: api.StateOK}
-		addFailingRequests(&c, test.nodes)
-		if got := strings.Join(c.Notes, "\n"); got != test.want || (c.State == api.StateOK) != (test.want == "") {
+		var c api.Cluster
+		conclude(&c, failingNotes(test.nodes), "", true)
+		got, _, _ := strings.Cut(strings.Join(c.Notes, "\n"), ". ")
+		if got != test.want || (c.State == api.StateOK) != (test.want == "") {
 			t.Errorf("%s: got %s with %q, want %q", name, c.State, got, test.want)
 		}
 	}

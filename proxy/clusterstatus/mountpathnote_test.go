@@ -8,14 +8,32 @@ import (
 	api "github.com/ais/ais/api/client"
 )
 
-func TestStatusNamesSlowAndPausedDisks(t *testing.T) {
-	for want, m := range map[string]api.Mountpath{
-		"it is slow":                    {State: api.StateEnabled, Slow: true},
-		"it returns by itself":          {State: api.StateLost, Paused: true},
-		"index, 42 % done (bad sector)": {State: api.StateLost, Paused: true, Reopening: &api.Reopening{Phase: api.ReopeningRebuilding, Percent: 42, Reason: "bad sector"}},
+func TestEachFaultOfADiskHasItsSteps(t *testing.T) {
+	mounted := &api.Mount{Device: "/dev/sdb", Point: "/my disk"}
+	readOnly := &api.Mount{Device: "/dev/sdb", Point: "/my disk", ReadOnly: true}
+	rebuilding := &api.Reopening{Phase: api.ReopeningRebuilding, Percent: 42, Reason: "bad sector"}
+	for _, c := range []struct {
+		disk api.Mountpath
+		code code
+		want string
+	}{
+		{api.Mountpath{State: api.StateEnabled, Slow: true}, codeDiskSlow, "it is slow"},
+		{api.Mountpath{State: api.StateLost, Paused: true}, codeDiskHangs, "It returns by itself"},
+		{api.Mountpath{State: api.StateLost, Paused: true, Reopening: rebuilding}, codeDiskReopening, "index, 42 % done (bad sector)"},
+		{api.Mountpath{State: api.StateLost, Error: "it has no identity file; is its disk mounted?"}, codeDiskAbsent, "Mount the disk"},
+		{api.Mountpath{State: api.StateLost, Error: "input/output error\nlock: again", Mount: mounted}, codeDiskFailed,
+			"is lost: input/output error. Its device is /dev/sdb"},
+		{api.Mountpath{State: api.StateLost, Error: "input/output error", Mount: readOnly}, codeDiskReadOnly,
+			"sudo umount '/my disk' && { sudo fsck /dev/sdb; sudo mount '/my disk'; }"},
+		{api.Mountpath{State: api.StateEnabled, Doubted: 3}, codeDiskDoubted, "keys may be missing or outdated: 'ais storage mountpath accept-loss"},
 	} {
-		if got := mountpathNote(&m, 1); !strings.Contains(got, want) {
-			t.Errorf("%+v: got %q, want %q in it", m, got, want)
+		notes := disk{&c.disk, 1}.notes()
+		got := strings.Join(lines(notes), "\n")
+		if len(notes) != 1 || notes[0].code != c.code || !strings.Contains(got, c.want) {
+			t.Errorf("%+v: got %q, want one note %s with %q", c.disk, got, c.code, c.want)
+		}
+		if replaces := strings.Contains(got, "mountpath replace"); replaces != (c.code == codeDiskFailed) {
+			t.Errorf("%s: got %q, but only a failed disk is to be replaced", c.code, got)
 		}
 	}
 }
@@ -24,10 +42,10 @@ func TestStatusNamesTheHoursOfAffectedBackups(t *testing.T) {
 	at := func(hour, minute int) *time.Time { return new(time.Date(2026, 3, 1, hour, minute, 0, 0, time.UTC)) }
 	disks := []api.Mountpath{{}, {WaitsEndedFrom: at(3, 10), WaitsEndedTo: at(4, 5)}, {WaitsEndedFrom: at(2, 50), WaitsEndedTo: at(2, 55)}}
 	const want = "between 2026-03-01 02:00 UTC and 2026-03-01 05:00 UTC"
-	if got := backupNotes(disks); len(got) != 1 || !strings.Contains(got[0], want) {
+	if got := lines(backupNotes(disks)); len(got) != 1 || !strings.Contains(got[0], want) {
 		t.Errorf("got %q, want one note with %q", got, want)
 	}
-	if got := backupNotes(disks[:1]); got != nil {
+	if got := lines(backupNotes(disks[:1])); got != nil {
 		t.Errorf("without an early end: got %q", got)
 	}
 }

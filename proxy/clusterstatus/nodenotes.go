@@ -2,28 +2,55 @@ package clusterstatus
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/target/tolerance"
 )
 
-// addFormation reports a new cluster that lacks some of its listed nodes.
-func (cs *Service) addFormation(c *api.Cluster, m *cmap.Map) {
+// formationNotes reports a new cluster that lacks some of its listed nodes.
+func (cs *Service) formationNotes(m *cmap.Map) []note {
 	self, ok := m.Node(cs.config.Peers.Self())
 	if !ok {
-		return
+		return nil
 	}
 	missing := cs.config.Network.Unjoined()
 	if missing == "" {
-		return
+		return nil
 	}
-	c.State = api.StateDegraded
-	c.Notes = slices.Insert(c.Notes, 0, fmt.Sprintf("nodes of the bootstrap list have not joined: %s. They have stopped, or cannot reach the cluster port %s. "+
-		"Check their logs, the firewalls, and that this is the right address", missing, self.Addresses.Cluster))
+	return []note{codeNodesUnjoined.note(ofCluster, "nodes of the bootstrap list have not joined: %s", missing).
+		and("They have stopped, or cannot reach the cluster port %s", self.Addresses.Cluster).
+		step("Check their logs, the firewalls, and that this is the right address", "")}
+}
+
+// nodeNotes has what the nodes that answer say of themselves.
+func (s *survey) nodeNotes(view *control.View) (notes []note) {
+	programs := map[string]bool{}
+	for _, n := range s.nodes {
+		if n.State == cmap.Alive {
+			programs[n.Versions.Program] = true
+		}
+		if n.report == nil {
+			continue
+		}
+		if n.unready() && s.primary != nil {
+			notes = append(notes, codeNodeUnready.note(ofNode(n.ID), "node %s does not serve objects yet: %s", n.ID, n.report.Unready).
+				step("If the note stays, read the node's log", "ais show log "+n.ID.String()))
+		}
+		if newest := view.Map().Version(); n.report.Map < newest {
+			notes = append(notes, codeNodeBehind.note(ofNode(n.ID), "node %s has map version %d; the newest is %d", n.ID, n.report.Map, newest).
+				step("If the note stays, check the node's disk and its cluster port", ""))
+		}
+		notes = append(notes, backupNotes(n.report.Mountpaths)...)
+	}
+	if len(programs) > 1 {
+		notes = append(notes, codeVersionsDiffer.note(ofCluster, "the nodes run %d different versions of ais: new features stay off until all are upgraded", len(programs)).
+			step("Upgrade the remaining nodes, one at a time", ""))
+	}
+	return notes
 }
 
 const (
@@ -31,8 +58,8 @@ const (
 	skewDegrades = 15 * time.Minute // what the node signs for remotes is refused
 )
 
-// addClocks adds a note for each node whose clock is off.
-func addClocks(c *api.Cluster, nodes []surveyed) {
+// clockNotes has a note for each node whose clock is off.
+func clockNotes(nodes []surveyed) (notes []note) {
 	for _, n := range nodes {
 		if n.report == nil || n.report.ClockSkew.Abs() < skewNoted {
 			continue
@@ -46,12 +73,14 @@ func addClocks(c *api.Cluster, nodes []surveyed) {
 		if n.report.ClockTie {
 			reference = "another node's, and no majority says which is right"
 		}
-		c.Notes = append(c.Notes, fmt.Sprintf("the clock of node %s is %s %s %s: check its time synchronization",
-			n.ID, skewText(skew.Abs()), direction, reference))
+		c := codeClockSkew
 		if skew.Abs() >= skewDegrades {
-			c.State = api.StateDegraded
+			c = codeClockWrong
 		}
+		notes = append(notes, c.note(ofNode(n.ID), "the clock of node %s is %s %s %s", n.ID, skewText(skew.Abs()), direction, reference).
+			step("On that node, check its time synchronization. It needs no restart", "timedatectl"))
 	}
+	return notes
 }
 
 func skewText(d time.Duration) string {
@@ -69,8 +98,8 @@ const (
 	failingIntervals = 3
 )
 
-// addFailingRequests degrades a cluster in which requests keep failing. It has no effect on readiness.
-func addFailingRequests(c *api.Cluster, nodes []surveyed) {
+// failingNotes reports requests that keep failing. It has no effect on readiness.
+func failingNotes(nodes []surveyed) []note {
 	var requests, failed int64
 	var commonest string
 	ages := map[int]bool{}
@@ -97,34 +126,42 @@ func addFailingRequests(c *api.Cluster, nodes []surveyed) {
 	}
 	ongoing := ages[0] || ages[1]
 	if len(ages) < failingIntervals || !ongoing {
-		return
+		return nil
 	}
-	c.State = api.StateDegraded
-	note := fmt.Sprintf("requests keep failing: %d of %d in the last minute, most often because %s", failed, requests, commonest)
-	c.Notes = slices.Insert(c.Notes, 0, note)
+	return []note{codeRequestsFail.note(ofCluster, "requests keep failing: %d of %d in the last minute, most often because %s", failed, requests, commonest).
+		step("Find the nodes and the errors", "ais top")}
 }
 
-// addQuorum adds the tolerance of the voters, and a note if the cluster cannot do without one of its zones.
-func addQuorum(c *api.Cluster, m *cmap.Map, s *survey) {
+func (s *survey) quorum(m *cmap.Map) tolerance.Quorum {
 	var silent []ais.NodeID
 	for _, n := range s.nodes {
 		if n.err != nil {
 			silent = append(silent, n.ID)
 		}
 	}
-	q := tolerance.OfQuorum(m, s.voters, silent)
-	c.Quorum = &api.Quorum{Voters: len(s.voters), Nodes: q.Nodes}
-	if !q.Zoned {
-		return
+	return tolerance.OfQuorum(m, s.voters, silent)
+}
+
+// showQuorum returns the tolerance of the voters.
+func (s *survey) showQuorum(m *cmap.Map) *api.Quorum {
+	q := s.quorum(m)
+	shown := &api.Quorum{Voters: len(s.voters), Nodes: q.Nodes}
+	if q.Zoned {
+		shown.Zones = &q.Zones
 	}
-	c.Quorum.Zones = &q.Zones
-	if len(s.voters) == 1 || 2*q.Votes <= len(s.voters) { // a sole voter has a note of its own
-		return
+	return shown
+}
+
+// zoneNotes warns if the cluster cannot do without one of its zones.
+func (s *survey) zoneNotes(m *cmap.Map) []note {
+	q := s.quorum(m)
+	if !q.Zoned || len(s.voters) == 1 || 2*q.Votes <= len(s.voters) { // a sole voter has a note of its own
+		return nil
 	}
 	holder := fmt.Sprintf("zone %s has", q.Largest)
 	if q.Largest == "" {
 		holder = "the nodes without a zone have"
 	}
-	c.Notes = append(c.Notes, fmt.Sprintf("%s %d of the %d votes: losing that majority stops all service. "+
-		"Votes move by themselves once other zones have enough working proxies", holder, q.Votes, len(s.voters)))
+	return []note{codeZoneMajority.note(ofCluster, "%s %d of the %d votes: losing that majority stops all service", holder, q.Votes, len(s.voters)).
+		step("Bring back or add proxies in other zones, and votes move there by themselves. It takes three zones", "")}
 }

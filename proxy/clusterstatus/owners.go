@@ -12,7 +12,7 @@ import (
 const unreviewedShown = 50
 
 // unreviewedOwnerNotes lists the buckets that finalizing has assigned to their owners.
-func unreviewedOwnerNotes(view *control.View) []string {
+func unreviewedOwnerNotes(view *control.View) []note {
 	var listed []string
 	resolver := control.NewResolver(view)
 	for _, b := range view.VisibleBuckets() {
@@ -30,6 +30,7 @@ func unreviewedOwnerNotes(view *control.View) []string {
 	if len(listed) == 0 {
 		return nil
 	}
-	return []string{"the upgrade has kept the access of these buckets' owners, although no policy allowed them s3:CreateBucket: " + strings.Join(listed, ", ") +
-		". Confirm each with 'ais bucket props BUCKET owner=USER', or end that access with owner=root"}
+	return []note{codeOwnerUnreviewed.note(ofCluster, "the upgrade has kept the access of these buckets' owners, although no policy allowed them s3:CreateBucket: %s",
+		strings.Join(listed, ", ")).
+		step("Confirm each with 'ais bucket props BUCKET owner=USER', or end that access with owner=root", "")}
 }

@@ -77,6 +77,7 @@ type shardDisks struct {
 	m      *cmap.Map
 	nodes  []spread.Node
 	pooled bool // some are in a capacity pool
+	lost   bool // others are out of service
 }
 
 // shardDisks reports false unless every target has answered.
@@ -89,6 +90,7 @@ func (s *survey) shardDisks(m *cmap.Map) (_ shardDisks, known bool) {
 		if n.State != cmap.Alive || n.report == nil || len(n.report.Mountpaths) == 0 {
 			return d, false
 		}
+		d.lost = d.lost || slices.ContainsFunc(shardPool(n.report.Mountpaths), isLost)
 		d.pooled = d.pooled || pooled(n.report.Mountpaths)
 		d.nodes = append(d.nodes, spread.Empty(n.ID, countEnabled(shardPool(n.report.Mountpaths))))
 	}
@@ -117,22 +119,28 @@ func (d shardDisks) nearest(p ais.Policy) string {
 	return ais.Policy{Copies: min(p.Parity+1, max(disks, 1))}.String()
 }
 
-// misfit says why the disks cannot carry a policy, and which one they can. It is empty if they carry it.
-func (d shardDisks) misfit(p ais.Policy) string {
-	switch {
-	case p.Data == 0 || d.carry(p.Data, p.Parity):
-		return ""
-	case d.pooled:
-		return fmt.Sprintf("too few capacity disks for %s: each of its %d shards needs one, evenly over the nodes. "+
-			"New objects get a narrower code or stay replicated, which takes more space. Add capacity disks, or change the policy to %s",
-			p, p.Data+p.Parity, d.nearest(p))
+// misfit says why the disks cannot carry a policy, and which one they can. While a disk is lost, the remedy is that disk.
+func (d shardDisks) misfit(p ais.Policy) []note {
+	if p.Data == 0 || d.carry(p.Data, p.Parity) {
+		return nil
 	}
-	return fmt.Sprintf("too few disks or nodes for %s: each of its %d shards needs a disk, with at most %d on each of several nodes. "+
-		"New objects stay in copies, which takes more space. Add disks or nodes, or change the policy to %s", p, p.Data+p.Parity, p.Parity, d.nearest(p))
+	subject := "policy " + p.String()
+	add := "Add disks or nodes"
+	n := codePolicyMisfit.note(subject, "too few disks or nodes for %s: each of its %d shards needs a disk, with at most %d on each of several nodes",
+		p, p.Data+p.Parity, p.Parity).and("New objects stay in copies, which takes more space")
+	if d.pooled {
+		add = "Add capacity disks"
+		n = codePolicyMisfit.note(subject, "too few capacity disks for %s: each of its %d shards needs one, evenly over the nodes",
+			p, p.Data+p.Parity).and("New objects get a narrower code or stay replicated, which takes more space")
+	}
+	if d.lost {
+		return []note{n.step("Bring back or replace the lost disks", "")}
+	}
+	return []note{n.step(add+", or change the policy to "+d.nearest(p), "")}
 }
 
 // misfitNotes names the erasure codes in use that the disks cannot carry.
-func (s *survey) misfitNotes(view *control.View) (notes []string) {
+func (s *survey) misfitNotes(view *control.View) (notes []note) {
 	disks, known := s.shardDisks(view.Map())
 	if !known {
 		return nil
@@ -144,9 +152,7 @@ func (s *survey) misfitNotes(view *control.View) (notes []string) {
 			continue
 		}
 		seen = append(seen, policy)
-		if note := disks.misfit(policy); note != "" {
-			notes = append(notes, note)
-		}
+		notes = append(notes, disks.misfit(policy)...)
 	}
 	return notes
 }
@@ -161,8 +167,5 @@ func (cs *Service) MisfitWarnings(ctx context.Context, view *control.View, b *ai
 	if !known {
 		return nil
 	}
-	if note := disks.misfit(policy); note != "" {
-		return []string{note}
-	}
-	return nil
+	return lines(disks.misfit(policy))
 }

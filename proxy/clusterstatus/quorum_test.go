@@ -37,8 +37,7 @@ func TestStatusHasTheQuorumsTolerance(t *testing.T) {
 		if c.silent {
 			s.nodes = []surveyed{{Node: &m.Nodes()[0], err: errors.New("no answer")}}
 		}
-		var got api.Cluster
-		addQuorum(&got, m, s)
+		got := api.Cluster{Quorum: s.showQuorum(m), Notes: lines(s.zoneNotes(m))}
 		spare := absent
 		if got.Quorum.Zones != nil {
 			spare = *got.Quorum.Zones

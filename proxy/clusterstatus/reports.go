@@ -80,6 +80,11 @@ type Sighting struct {
 	Seen  time.Time     `json:"seen"`  // when it last renewed; zero if not in this term
 	Lease time.Duration `json:"lease"` // what is left of its lease, in nanoseconds; 0 is none
 	Why   string        `json:"why"`   // the reason of its state; "" is none
+	// Of a node that is down or out. What does not apply, or is unknown, is zero.
+	DownSince time.Time `json:"down_since,omitzero"`
+	OutAt     time.Time `json:"out_at,omitzero"`     // when it is marked out, unless it returns
+	ReturnsAt time.Time `json:"returns_at,omitzero"` // it runs, and is held out until then
+	Aside     bool      `json:"aside,omitempty"`     // it is set aside for a broken link
 }
 
 // RebalanceStatus is one target's progress in the rebalance of a map version.

@@ -2,11 +2,9 @@ package clusterstatus
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
-	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/keyring"
 	"github.com/ais/ais/internal/plural"
@@ -38,43 +36,52 @@ func auditClass(kind keyring.FindingKind) (audit.Severity, string) {
 	}
 }
 
-// addKeyFindings adds a note for each finding. Only a missing key degrades the cluster: operators wait for "ok" between
+// keyNotes has a note for each finding. Only a missing key degrades the cluster: operators wait for "ok" between
 // the restarts of a rolling change of the secret.
-func addKeyFindings(c *api.Cluster, findings []audit.Finding, monitors bool) {
+func (s *survey) keyNotes(findings []keyring.Finding) (notes []note) {
 	for _, f := range findings {
-		if f.Rule == audit.RuleAsked && slices.ContainsFunc(c.Nodes, func(n api.Node) bool { return n.ID == f.Node.String() && n.Started == nil }) {
-			continue // a note says already that the node does not answer
+		subject := ofCluster
+		if f.Node != 0 {
+			subject = ofNode(f.Node)
 		}
-		if monitors || f.Rule != audit.RuleKMS { // those name other users' keys
-			c.Notes = append(c.Notes, f.Text)
-		}
-		if f.Severity == audit.Wrong {
-			c.State = api.StateDegraded
+		unanswered := slices.ContainsFunc(s.nodes, func(n surveyed) bool { return n.ID == f.Node && n.report == nil })
+		switch {
+		case f.Kind == keyring.NodeSilent && unanswered: // a note says so already
+		case f.Kind == keyring.KeyMissing:
+			notes = append(notes, codeKeyMissing.note(subject, "%s", f.Text))
+		case f.Kind == keyring.KMSOutage:
+			notes = append(notes, codeVaultAway.note(subject, "%s", f.Text).step("Check that Vault runs and is unsealed, and the nodes' settings for it", ""))
+		case f.Kind == keyring.KMSNote:
+			notes = append(notes, codeVault.note(subject, "%s", f.Text))
+		default:
+			notes = append(notes, codeSecretChanging.note(subject, "%s", f.Text))
 		}
 	}
+	slices.SortStableFunc(notes, severestFirst) // so that the bound keeps those
+	return bounded(notes)
 }
 
-func sandboxNotes(view *control.View) []string {
+func sandboxNotes(view *control.View) []note {
 	if control.SandboxesPages(view) {
 		return nil
 	}
-	return []string{"console.sandbox is off, so a web page in a bucket runs in the console's origin and can attack its users: " +
-		"serve such pages from a bucket's own host name, and run 'ais config cluster console.sandbox=true'"}
+	return []note{codeNoSandbox.note(ofCluster, "console.sandbox is off, so a web page in a bucket runs in the console's origin and can attack its users").
+		step("Serve such pages from a bucket's own host name, and turn it on", "ais config cluster console.sandbox=true")}
 }
 
 // storedSecretNotes names the nodes that store a secret which their configuration also supplies. It is silent while a key
 // may still need one of the stored secrets.
-func storedSecretNotes(nodes []surveyed, keys []audit.Finding) []string {
+func storedSecretNotes(nodes []surveyed, keys []keyring.Finding) []note {
 	var ids []string
 	for _, n := range nodes {
 		if n.report != nil && n.report.CopiesSecret {
 			ids = append(ids, n.ID.String())
 		}
 	}
-	needed := slices.ContainsFunc(keys, func(f audit.Finding) bool { return f.Rule != audit.RuleKMS })
+	needed := slices.ContainsFunc(keys, func(f keyring.Finding) bool { return f.Kind != keyring.KMSOutage && f.Kind != keyring.KMSNote })
 	if len(ids) == 0 || needed {
 		return nil
 	}
-	return []string{fmt.Sprintf("the configured secret is also stored beside the data, on %s (%.200s): if the configuration has it from elsewhere, "+
-		"remove DIR/secret* on each, and restart it", plural.Of(len(ids), "node"), strings.Join(ids, " "))}
+	return []note{codeSecretStored.note(ofCluster, "the configured secret is also stored beside the data, on %s (%.200s)", plural.Of(len(ids), "node"), strings.Join(ids, " ")).
+		step("If the configuration has it from elsewhere, back up and remove DIR/secret* on each, and restart it", "")}
 }

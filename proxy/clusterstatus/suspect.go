@@ -1,16 +1,28 @@
 package clusterstatus
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
-	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 )
 
-// addSuspectBuckets names the buckets that a node has served with records from beyond the control state, or may have.
-func addSuspectBuckets(c *api.Cluster, view *control.View, nodes []surveyed) {
+// restoreNotes has what lasts for a while after a restore or force-new.
+func restoreNotes(view *control.View) (notes []note) {
+	if view.Config().Get(control.RemoteReadOnly).Bool() {
+		notes = append(notes, codeRemotesSuspended.note(ofCluster, "writes to remotes are suspended, as after a restore: "+
+			"replication, archiving and its cleanup, writes to cached buckets, and bucket events").
+			step("If the original no longer runs, resume them", "ais config cluster remote.read_only=false"))
+	}
+	if m := view.Map(); m.Settled() == 0 {
+		notes = append(notes, codeRecovering.note(ofCluster, "no map has settled yet in generation %d, which began with a restore or force-new", m.Generation()).
+			step("Start the other targets, and wait for the rebalance", "ais wait rebalance"))
+	}
+	return notes
+}
+
+// suspectNotes names the buckets that a node has served with records from beyond the control state, or may have.
+func suspectNotes(view *control.View, nodes []surveyed) (notes []note) {
 	for _, n := range nodes {
 		if n.report == nil {
 			continue
@@ -25,7 +37,9 @@ func addSuspectBuckets(c *api.Cluster, view *control.View, nodes []surveyed) {
 			continue
 		}
 		slices.Sort(names)
-		c.Notes = append(c.Notes, fmt.Sprintf("node %s had newer records than the restored control state, so these buckets may hold objects of "+
-			"other buckets, or lack writes: %s. Check them, and then remove %s on that node", n.ID, strings.Join(names, ", "), n.report.SuspectFile))
+		notes = append(notes, codeBucketsSuspect.note(ofNode(n.ID), "node %s had newer records than the restored control state, so these buckets may hold objects of "+
+			"other buckets, or lack writes: %s", n.ID, strings.Join(names, ", ")).
+			step("Check them, and then end this note on that node", "sudo rm "+shellWord(n.report.SuspectFile)))
 	}
+	return notes
 }

@@ -30,6 +30,7 @@ func showDisksTo(c *gate.Caller, disks []api.Mountpath) []api.Mountpath {
 	}
 	for i := range shown {
 		p := &shown[i]
+		p.Mount = nil
 		if p.Reopening != nil {
 			p.Reopening = &api.Reopening{Phase: p.Reopening.Phase, Percent: p.Reopening.Percent}
 		}

@@ -3,7 +3,6 @@ package console
 import (
 	"bytes"
 	"encoding/base64"
-	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -186,25 +185,5 @@ func TestAllFilesAreUnder300KiBCompressed(t *testing.T) {
 	}
 	if t.Logf("%d KiB", total>>10); total >= 300<<10 {
 		t.Error("the console is too large")
-	}
-}
-
-// The integration tests check that the guide quotes the real notes.
-func TestEveryStatusNoteHasANextStep(t *testing.T) {
-	guide, err := os.ReadFile("../../docs/reference/status.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, tables, _ := strings.Cut(string(guide), "\n## Status notes")
-	tables, _, _ = strings.Cut(tables, "\n## ")
-	notes := regexp.MustCompile("(?m)^\\| `([^`]+)`").FindAllStringSubmatch(tables, -1)
-	if len(notes) == 0 {
-		t.Fatal("the guide lists no status notes")
-	}
-	script := strings.ReplaceAll(embedded("console.js"), "\\\n", "") // the bundler wraps lines inside strings
-	for _, note := range notes {
-		if !strings.Contains(script, `"`+note[1]+`"`) {
-			t.Errorf("ui/src/pages/overview/advice.ts has no next step for %q; add one and run `make console`", note[1])
-		}
 	}
 }

@@ -26,7 +26,7 @@ func TestASnapshotThatAnEarlierReleaseHasHiddenIsNamed(t *testing.T) {
 	s.fleet.propose(t, control.BucketCreate{Bucket: ais.Bucket{Name: "past--one"}})
 	s.fleet.propose(t, control.ClusterLevel{Level: control.Level})
 	want("GET", "buckets/past/snapshots", "", `"hidden":true`, 1)
-	want("GET", "cluster", "", "snapshot past@one is hidden from S3 clients", 1)
+	want("GET", "cluster", "", `"text":"snapshot past@one is hidden from S3 clients`, 1)
 	want("GET", "cluster", "", "past@two", 0)
 
 	want("PATCH", "buckets/past--one", `{"name":"other"}`, `"other"`, 1)

@@ -18,6 +18,8 @@ type Bucket struct {
 	Slots, Sets, Objects int
 	Coded                bool // some of the data is in coded sets
 	Zoned                bool // the targets are in several zones; else the figures for zones are 0
+	// Uncertain says that the bucket may only seem degraded, because not all that the targets hold is known yet.
+	Uncertain bool
 	// Improvable counts the sets whose shards could be placed better. It is slow, and may be nil.
 	Improvable func() int
 }

@@ -72,7 +72,9 @@ func (a *Assessor) Impact(s Survey, buckets []Spec, x Removal) Impact {
 	x = x.widened(s)
 	tolerance := a.Assess(s.without(x))
 	for _, b := range buckets {
-		impact.Buckets[b.ID] = tolerance(b.ID, b.Policy, b.Copies)
+		t := tolerance(b.ID, b.Policy, b.Copies)
+		t.Uncertain = x.Empty() && s.leavesOpen(&t, impact.Repair)
+		impact.Buckets[b.ID] = t
 		if !s.writable(b, Removal{}) {
 			impact.Paused = append(impact.Paused, b.ID)
 		}
@@ -103,6 +105,22 @@ func (a *Assessor) Impact(s Survey, buckets []Spec, x Removal) Impact {
 	}
 	impact.Counting = impact.Presumed && s.Rest.awaited
 	return impact
+}
+
+// leavesOpen reports whether a bucket may be better off than it seems. A live target that answers late counts as empty.
+// And until a map has settled, as after a restore, the targets cannot vouch for all that they hold.
+func (s Survey) leavesOpen(b *Bucket, repair Repair) bool {
+	if len(repair.Silent) > 0 {
+		return b.Degraded()
+	}
+	comparing := s.Map.Settled() != s.Map.Version() && s.nothingAway() && !s.anyOffline()
+	return comparing && b.Slots+b.Sets > 0
+}
+
+func (s Survey) anyOffline() bool {
+	return slices.ContainsFunc(s.Reports, func(r *Report) bool {
+		return slices.ContainsFunc(r.Disks, func(d Disk) bool { return d.Offline && !d.Drained })
+	})
 }
 
 func (i *Impact) presume(harm *Harm, possible bool) {

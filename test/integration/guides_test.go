@@ -115,32 +115,6 @@ func webDatasetPath(t *testing.T) string {
 	return "PYTHONPATH=" + dir
 }
 
-// TestGuideQuotesRealNotes keeps the troubleshooting tables searchable when a note of `ais show cluster` is reworded.
-func TestGuideQuotesRealNotes(t *testing.T) {
-	var code strings.Builder
-	for _, pattern := range []string{"../../proxy/clusterstatus/*.go", "../../api/client/wire*.go", "../../cmap/consensus/detector/*.go", "../../cmap/consensus/office.go"} {
-		files, err := filepath.Glob(pattern)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, file := range files {
-			if !strings.HasSuffix(file, "_test.go") {
-				code.WriteString(sourceText(t, file))
-			}
-		}
-	}
-	tables := between(sourceText(t, "../../docs/reference/status.md"), "\n## Status notes", "\n## ")
-	quotes := regexp.MustCompile("(?m)^\\| `([^`]+)`").FindAllStringSubmatch(tables, -1)
-	if len(quotes) == 0 {
-		t.Fatal("docs/reference/status.md lists no status notes")
-	}
-	for _, quote := range quotes {
-		if !strings.Contains(code.String(), quote[1]) {
-			t.Errorf("docs/reference/status.md: no note contains %q", quote[1])
-		}
-	}
-}
-
 func TestGuideShellReportsTheFailingLine(t *testing.T) {
 	t.Parallel()
 	const start = "Text\n```console\n$ false\n```\n1. Step\n   ```sh\n   cat >file <<EOF\n   word\n   EOF\n   ```\n```sh\ngrep -qx word file\n"

@@ -85,6 +85,7 @@ type node struct {
 	entered ais.Instant // when the judge first saw it in this state
 	since   ais.Instant // when it first saw it in this state as this incarnation
 	fell    ais.Instant // when it first saw it down, the last time; counts in Down, and in Out if judged
+	sawFall bool        // it went down in this term, at fell
 
 	excusedUntil ais.Instant // it is not put out before, because it was rebuilding an index
 
@@ -192,6 +193,7 @@ func (n *node) enter(now ais.Instant, s cmap.State, e ais.Epoch) {
 		switch {
 		case s == cmap.Down:
 			n.fell = now
+			n.sawFall = true
 			n.judged = n.verdict == cmap.Down
 			if n.early = n.reason == reasonAbsent; n.judged && !n.early && !n.hasGivenBack() {
 				n.countFall(now)
@@ -200,6 +202,7 @@ func (n *node) enter(now ais.Instant, s cmap.State, e ais.Epoch) {
 			n.judged = n.verdict == cmap.Out && n.reason != reasonReplaced
 		case s == cmap.Alive:
 			n.back, n.judged = now, false
+			n.sawFall = false
 		}
 	}
 	n.state, n.epoch, n.verdict, n.reason, n.shunned = s, e, s, "", false

@@ -202,15 +202,22 @@ func (j *Judge) judgeDown(now ais.Instant, n *node, nodes []*node, may bool) (cm
 		}
 		return cmap.Out, reason
 	}
-	if fell, targets := j.fellTogether(n, nodes); fell >= 2 && fell*100/targets > j.cfg.Brake {
-		j.hold("no target is marked out: %d of %d went down within %s of one another, more than %d %%", fell, targets, j.cfg.OutAfter, j.cfg.Brake)
-		return cmap.Down, ""
-	}
-	if remaining(nodes) < 2 {
-		j.hold("node %s is not marked out, because fewer than two targets would remain: start it, add a target, or decommission or forget it", n.id)
+	if why := j.whyNotOut(n, nodes); why != "" {
+		j.hold("%s", why)
 		return cmap.Down, ""
 	}
 	return cmap.Out, reason
+}
+
+// whyNotOut says why a target stays down however long it is away, or returns "".
+func (j *Judge) whyNotOut(n *node, nodes []*node) string {
+	if fell, targets := j.fellTogether(n, nodes); fell >= 2 && fell*100/targets > j.cfg.Brake {
+		return fmt.Sprintf("no target is marked out: %d of %d went down within %s of one another, more than %d %%", fell, targets, j.cfg.OutAfter, j.cfg.Brake)
+	}
+	if remaining(nodes) < 2 {
+		return fmt.Sprintf("node %s is not marked out, because fewer than two targets would remain: start it, add a target, or decommission or forget it", n.id)
+	}
+	return ""
 }
 
 // remaining counts the targets that could share the data of one that is down. On a single one, a map would settle that

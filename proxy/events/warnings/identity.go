@@ -17,29 +17,23 @@ var (
 )
 
 // identity returns what stays the same while a warning lasts: its first clause, without figures. Later clauses have
-// errors, progress and advice. The note about a disk is the exception: each of its clauses is a fault.
+// errors, progress and advice.
 //
 //	bucket 2024 survives the loss of 0 nodes or 1 disk; copies=3 promises…  →  bucket 2024 survive the los of node or disk
-//	mountpath /a of node N is enabled: it is slow; waiting for space: 3GiB  →  mountpath /a of node N enabled it slow waiting for space
 func identity(warning string) string {
-	clauses := []string{before(before(warning, "; "), ". ")}
-	if strings.HasPrefix(warning, "mountpath ") {
-		clauses = strings.Split(strings.Replace(warning, ": ", "; ", 1), "; ")
-	}
+	clause := before(before(before(warning, "; "), ". "), ": ")
 	var kept []string
-	for _, clause := range clauses {
-		naming, counting := false, false // what the previous word does
-		for word := range strings.FieldsSeq(before(clause, ": ")) {
-			word = strings.Trim(word, "(),")
-			switch {
-			case naming:
-				kept = append(kept, word)
-			case !figure.MatchString(word) && !slices.Contains(inflected, word):
-				kept = append(kept, strings.TrimSuffix(word, "s"))
-			}
-			naming = !naming && !counting && slices.Contains(namingWords, word) // "1 node" names none
-			counting = figure.MatchString(word)
+	naming, counting := false, false // what the previous word does
+	for word := range strings.FieldsSeq(clause) {
+		word = strings.Trim(word, "(),")
+		switch {
+		case naming:
+			kept = append(kept, word)
+		case !figure.MatchString(word) && !slices.Contains(inflected, word):
+			kept = append(kept, strings.TrimSuffix(word, "s"))
 		}
+		naming = !naming && !counting && slices.Contains(namingWords, word) // "1 node" names none
+		counting = figure.MatchString(word)
 	}
 	return strings.Join(kept, " ")
 }

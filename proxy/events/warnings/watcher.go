@@ -13,7 +13,6 @@ import (
 	"time"
 
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/notify"
@@ -27,6 +26,7 @@ const (
 	// A message with so many warnings, all of them new, still fits into a command.
 	warningsMax = 100
 	warningMax  = 500 // bytes
+	notesMax    = 10  // that a message has in full
 )
 
 // Label stands for the receiver in the status and the metrics. No webhook can have this name.
@@ -111,17 +111,11 @@ type look struct {
 	texts map[string]string // by identity
 }
 
-// lookAt adds the nodes that are away to the notes. It leaves out that messages fail, which the receiver knows best.
+// lookAt leaves out that messages fail, which the receiver knows best.
 func lookAt(status *api.Cluster) *look {
-	var all []string
-	for _, n := range status.Nodes {
-		if n.State != cmap.Alive.String() {
-			all = append(all, strings.TrimSuffix(fmt.Sprintf("node %s (%s) is %s: %s", n.ID, n.Addresses.Public, stateWords(n.State), n.Why), ": "))
-		}
-	}
 	l := &look{texts: map[string]string{}}
-	for _, text := range append(all, status.Notes...) {
-		text = strings.ToValidUTF8(text[:min(len(text), warningMax)], "")
+	for _, note := range status.Health.Notes {
+		text := line(note)
 		id := identity(text)
 		if l.texts[id] == "" && len(l.order) < warningsMax && !strings.HasPrefix(text, "events for "+Label+" ") {
 			l.order = append(l.order, id)
@@ -131,15 +125,15 @@ func lookAt(status *api.Cluster) *look {
 	return l
 }
 
-func stateWords(state string) string {
-	switch state {
-	case cmap.Maintenance.String():
-		return "in maintenance"
-	case cmap.Decommission.String():
-		return "being decommissioned"
+// line returns a note with the steps that fit into warningMax, so that no command is cut short.
+func line(note api.Note) string {
+	for len(note.Steps) > 0 && len(note.String()) > warningMax {
+		note.Steps = note.Steps[:len(note.Steps)-1]
 	}
-	return state
+	return cut(note.String())
 }
+
+func cut(text string) string { return strings.ToValidUTF8(text[:min(len(text), warningMax)], "") }
 
 // message is what the receiver gets.
 type message struct {
@@ -152,6 +146,8 @@ type message struct {
 	Ended     []string  `json:"ended"`
 	Warnings  []string  `json:"warnings"`
 	Text      string    `json:"text"` // for chat services
+	// Health has the verdict, and the first notes that hold now.
+	Health api.Health `json:"health"`
 }
 
 // change compares the known warnings with two looks. Where the looks differ nothing changes, so a note of a moment, or
@@ -183,6 +179,13 @@ func (m *message) describe(status *api.Cluster, number uint64, now time.Time) {
 	m.Number = number
 	m.Time = now.UTC().Truncate(time.Second)
 	m.State = status.State
+	m.Health = api.Health{Severity: status.Health.Severity, Summary: status.Health.Summary, Notes: []api.Note{}}
+	for _, note := range status.Health.Notes {
+		if len(m.Health.Notes) < notesMax && slices.Contains(m.Warnings, line(note)) {
+			note.Text = cut(note.Text)
+			m.Health.Notes = append(m.Health.Notes, note)
+		}
+	}
 	m.Text = fmt.Sprintf("ais cluster %s is %s", status.ID, status.State)
 	for _, text := range m.Began {
 		m.Text += "\nWarning: " + text

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -32,9 +33,10 @@ func TestIdentity(t *testing.T) {
 		{"events for a have failed since 2027-01-05T10:00:00Z, (1 waiting)", "events for a have failed since 2027-01-05T11:00:00Z, (20 waiting)"},
 		{"2 disks in all, so an object has 2 copies", "1 disk in all, so an object has 1 copy"},
 		{"they lack about 1.5GiB. Add disks", "they lack about 900MiB. Add disks"},
-		{"mountpath /d1 of node 1 is enabled: waiting for space: 3MiB; 1 slot is left", "mountpath /d1 of node 1 is enabled: waiting for space: vacuum; 2 slots are left"},
-		{"mountpath /d2 of node 1 is enabled: waiting for space: 3MiB; 1 slot is left"},
-		{"mountpath /d1 of node 1 is enabled: it is full"},
+		{"mountpath /d1 of node 1 has work waiting for space: 3MiB. Add a disk", "mountpath /d1 of node 1 has work waiting for space: vacuum. Add a disk"},
+		{"mountpath /d2 of node 1 has work waiting for space: 3MiB. Add a disk"},
+		{"mountpath /d1 of node 1 refuses writes: it is full", "mountpath /d1 of node 1 refuses writes: it is full, like 2 other disks"},
+		{"node 8 (h:1) is down: released its lease", "node 8 (h:1) is down. It went down at 2027-01-05 10:00:00 UTC. Start the node"},
 	}
 	seen := map[string]bool{}
 	for _, group := range groups {
@@ -115,7 +117,14 @@ func (r *rig) after(change func(), wait time.Duration, want ...string) {
 	r.received = nil
 }
 
-func (r *rig) notes(all ...string) func() { return func() { r.status.Notes = all } }
+func (r *rig) notes(all ...string) func() {
+	return func() {
+		r.status.Health = &api.Health{}
+		for _, text := range all {
+			r.status.Health.Notes = append(r.status.Health.Notes, api.Note{Text: text})
+		}
+	}
+}
 
 func (r *rig) receiver(name string) func() {
 	return func() { r.cluster.Apply(control.ConfigSet{Values: map[string]string{"notify.status": name}}) }
@@ -147,12 +156,10 @@ func TestEachChangeIsSentOnce(t *testing.T) {
 		r.after(r.notes("3 disks are slow", "events for notify.status have failed since"), long)
 		r.elect(1)
 		r.after(func() {}, long)
-		r.after(func() {
-			r.status.Nodes = []api.Node{{ID: "7", State: "alive"}, {ID: "8", State: "down", Addresses: api.Addresses{Public: "h:1"}}}
-		},
-			long, "+[node 8 (h:1) is down] -[] =2")
+		r.after(r.notes("3 disks are slow", "node 8 (h:1) is down"), long, "+[node 8 (h:1) is down] -[] =2")
 
-		r.after(func() { r.down, r.status.Nodes = true, nil }, long)
+		r.after(func() { r.down = true }, 0)
+		r.after(r.notes("3 disks are slow"), long)
 		r.after(r.notes("it is full"), long)
 		r.wantFailure("connection refused")
 		r.elect(0)
@@ -179,6 +186,7 @@ func TestASuspendedClusterSaysOnlyThat(t *testing.T) {
 		suspend := func(value string) func() {
 			return func() { r.cluster.Apply(control.ConfigSet{Values: map[string]string{"remote.read_only": value}}) }
 		}
+		r.notes()()
 		r.elect(0)
 		defer func() { r.stop() }()
 		r.after(r.receiver("ops"), long)
@@ -198,10 +206,11 @@ func TestTheLargestChangeFitsIntoACommand(t *testing.T) {
 	w := Watcher{State: r.cluster.Nodes[0].State, Suspended: r.suspended, Status: func(context.Context) *api.Cluster { return &r.status }}
 	var last *look
 	for _, round := range "aaabb" {
-		r.status.Notes = nil
+		var texts []string
 		for i := range 1000 {
-			r.status.Notes = append(r.status.Notes, fmt.Sprintf("bucket %c%d ", round, i)+strings.Repeat(`a "name" `, 100))
+			texts = append(texts, fmt.Sprintf("bucket %c%d ", round, i)+strings.Repeat(`a "name" `, 100))
 		}
+		r.notes(texts...)()
 		var err error
 		if last, err = w.step(t.Context(), last); err != nil {
 			t.Fatal(err)
@@ -209,5 +218,15 @@ func TestTheLargestChangeFitsIntoACommand(t *testing.T) {
 	}
 	if _, _, waiting := w.First(); waiting != 2 {
 		t.Errorf("got %d messages, want 2", waiting)
+	}
+}
+
+func TestAMessageHasTheCodesAndWholeCommands(t *testing.T) {
+	steps := []api.Step{{Text: "Start it"}, {Text: "Or remove it", Command: "ais cluster decommission " + strings.Repeat("8", warningMax)}}
+	status := &api.Cluster{Health: &api.Health{Severity: api.SeverityWarning, Notes: []api.Note{{Code: "node-down", Text: "node 8 is down", Steps: steps}}}}
+	m := change(nil, lookAt(status), lookAt(status))
+	m.describe(status, 1, time.Now())
+	if want := []string{"node 8 is down. Start it"}; !slices.Equal(m.Began, want) || !reflect.DeepEqual(&m.Health, status.Health) {
+		t.Errorf("got %q and %+v, want %q and the status's health", m.Began, m.Health, want)
 	}
 }
