@@ -17,7 +17,7 @@ func newDev(Surroundings) *cobra.Command {
 }
 
 func newServer(Surroundings) *cobra.Command {
-	return linuxOnly("server", "Run one node on one directory, as MinIO is started")
+	return linuxOnly("server", "Run one disk, many disks or many hosts, as MinIO is started")
 }
 
 func newNode(Surroundings) *cobra.Command {

@@ -3,11 +3,14 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"io"
 	"log/slog"
 	"os/signal"
 	"runtime/debug"
+	"slices"
+	"sync"
 	"syscall"
 
 	"github.com/spf13/cobra"
@@ -17,7 +20,9 @@ import (
 	"github.com/ais/ais/ais/node"
 	"github.com/ais/ais/ais/nodedir"
 	"github.com/ais/ais/cli/internal/minio/firststart"
+	"github.com/ais/ais/cli/internal/minio/minioserver"
 	"github.com/ais/ais/cli/internal/offline"
+	"github.com/ais/ais/cli/internal/systemd"
 	"github.com/ais/ais/internal/resources"
 	"github.com/ais/ais/internal/userinput"
 )
@@ -58,23 +63,31 @@ the runtime's limit, and lowers a budget that is above it.`,
 			if err != nil {
 				return usageError{err}
 			}
+			if err := minioserver.RefuseHiddenStore(cfg.Dir, slices.Concat(cfg.Mountpaths, cfg.CapacityMountpaths)); err != nil {
+				return usageError{err}
+			}
 			ignoreHangup()
 			limitMemory(s, &cfg)
-			log := newLogger(s.Stderr, cfg)
+			log := newLogger(s, cfg)
 			firststart.Warn(log, cfg)
-			err = node.Run(c.Context(), cfg, node.Surroundings{
-				Log: log, Announce: terminalOf(s), Version: thisBuild().Version})
-			if removed, ok := errors.AsType[membership.RemovedError](err); ok {
-				return usageError{removed} // the service is not restarted after this exit status
-			}
-			if ahead, ok := errors.AsType[nodedir.AheadError](err); ok {
-				return usageError{ahead}
-			}
-			return err
+			return runNode(c.Context(), cfg, node.Surroundings{
+				Log: log, Announce: terminalOf(s), Version: thisBuild().Version, Started: notifySystemd(c.Context(), s, log)})
 		},
 	}
 	nodeFlags(c)
 	return c
+}
+
+// runNode runs a node. A service is not restarted after the errors that it marks, because a restart would not help.
+func runNode(ctx context.Context, cfg node.Config, around node.Surroundings) error {
+	err := node.Run(ctx, cfg, around)
+	if removed, ok := errors.AsType[membership.RemovedError](err); ok {
+		return usageError{removed}
+	}
+	if ahead, ok := errors.AsType[nodedir.AheadError](err); ok {
+		return usageError{ahead}
+	}
+	return err
 }
 
 // terminalOf returns standard output if a person reads it, and nil if it goes to a log, where no secret belongs.
@@ -132,15 +145,38 @@ func nodeSources(c *cobra.Command, s Surroundings) node.Sources {
 	return src
 }
 
-func newLogger(w io.Writer, cfg node.Config) *slog.Logger {
-	return newLoggerWith(w, cfg, &slog.HandlerOptions{Level: cfg.LogLevel})
+func newLogger(s Surroundings, cfg node.Config) *slog.Logger {
+	return newLoggerWith(s, cfg, &slog.HandlerOptions{Level: cfg.LogLevel})
 }
 
-func newLoggerWith(w io.Writer, cfg node.Config, o *slog.HandlerOptions) *slog.Logger {
-	if cfg.LogFormat == "json" {
-		return slog.New(slog.NewJSONHandler(w, o))
+func newLoggerWith(s Surroundings, cfg node.Config, o *slog.HandlerOptions) *slog.Logger {
+	handler := func(w io.Writer) slog.Handler {
+		if cfg.LogFormat == "json" {
+			return slog.NewJSONHandler(w, o)
+		}
+		return slog.NewTextHandler(w, o)
 	}
-	return slog.New(slog.NewTextHandler(w, o))
+	if systemd.IsJournal(s.Stderr, s.Getenv) {
+		return slog.New(systemd.NewHandler(s.Stderr, handler))
+	}
+	return slog.New(handler(s.Stderr))
+}
+
+// withPriority returns w, with a level for its lines if it leads to the journal.
+func withPriority(s Surroundings, w io.Writer, level slog.Level) io.Writer {
+	if systemd.IsJournal(w, s.Getenv) {
+		return systemd.WithPriority(w, level)
+	}
+	return w
+}
+
+// notifySystemd returns a node.Surroundings.Started.
+func notifySystemd(ctx context.Context, s Surroundings, log *slog.Logger) func() {
+	return sync.OnceFunc(func() {
+		if err := systemd.NotifyReady(ctx, s.Getenv); err != nil {
+			log.Warn("cannot tell systemd that the node has started", "err", err)
+		}
+	})
 }
 
 // limitMemory sets the Go runtime's limit from the node's budget. GOMEMLIMIT overrides that limit. It then bounds the

@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/ais/node"
 	"github.com/ais/ais/cli/internal/minio/firststart"
 	"github.com/ais/ais/cli/internal/minio/minioargs"
@@ -25,29 +26,39 @@ import (
 
 func newServer(s Surroundings) *cobra.Command {
 	c := &cobra.Command{
-		Use:   "server [DIR]",
-		Short: "Run one node on one directory, as MinIO is started",
-		Long: `Run one node in the foreground, with the flags and MINIO_ variables of a single-drive MinIO server.
+		Use:   "server [DIR... | URL...]",
+		Short: "Run one disk, many disks or many hosts, as MinIO is started",
+		Long: `Run one node in the foreground, with the drives, flags and MINIO_ variables of a MinIO server.
 
-The node keeps everything in DIR/.ais.sys. Each empty folder in DIR becomes a bucket.
+A single drive may be any directory. Each of several needs a filesystem of its own, unless
+AIS_ALLOW_SHARED_FILESYSTEM is true. {1...4} stands for the numbers from 1 to 4. For several hosts,
+name every drive by a URL, and run the same line with the same AIS_CLUSTER_SECRET on each host.
 
-If DIR is the drive of a stopped MinIO, the first start copies its buckets and users. It changes
-none of MinIO's files, and the server is not ready until the copy ends. With AIS_TAKEOVER=move it
-deletes each object from the drive once it is copied, so MinIO cannot be used on the drive again.
+To grow, add drives or hosts to the line, and restart one host at a time. The line must still name
+the old drives. A shorter line removes nothing.
 
-MINIO_ROOT_USER and MINIO_ROOT_PASSWORD set the root key at every start. Without them, the first
-start generates one, which it prints on a terminal, and otherwise writes to DIR/.ais.sys/root-key.
+The node keeps its state in .ais.sys on the first drive. Each empty folder there becomes a bucket.
+
+If a single DIR is the drive of a stopped MinIO, the first start copies its buckets and users. It
+changes none of MinIO's files, and the server is not ready until the copy ends. With AIS_TAKEOVER=move
+it deletes each object from the drive once it is copied, so MinIO cannot be used on the drive again.
+
+MINIO_ROOT_USER and MINIO_ROOT_PASSWORD set the root key. Without them, the first start generates
+one, which it prints on a terminal, and otherwise writes to DIR/.ais.sys/root-key. A single host
+applies its variables at every start. One of several applies those that differ from its last start.
 The log names each variable that has no effect.
 
-For several disks or nodes, use 'ais node'. Its AIS_ variables work here too.`,
+For nodes with special roles, use 'ais node'. Its AIS_ variables work here too.`,
 		Example: `  ais server ./data
-  MINIO_ROOT_USER=admin MINIO_ROOT_PASSWORD=change-me-now ais server /data --console-address :9001`,
-		Args: cobra.ArbitraryArgs, // several drives get an error that shows what to run instead
+  MINIO_ROOT_USER=admin MINIO_ROOT_PASSWORD=change-me-now ais server /data --console-address :9001
+  ais server /disk{1...4}
+  AIS_CLUSTER_SECRET_FILE=/etc/ais/cluster-secret ais server http://node{1...4}/disk{1...2}`,
+		Args: cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, args []string) error {
 			if slices.Equal(args, []string{"help"}) { // as in MinIO; ./help names a directory
 				return c.Help()
 			}
-			in := minioserver.Input{Args: args, Flags: map[string]string{}, Secrets: minioserver.DockerSecrets}
+			in := minioserver.Input{Args: args, Flags: map[string]string{}, Secrets: minioserver.DockerSecrets, Network: minioserver.SystemNetwork{}}
 			c.Flags().Visit(func(f *pflag.Flag) { in.Flags[f.Name] = f.Value.String() })
 			if s.Environ != nil {
 				in.Environ = s.Environ()
@@ -70,8 +81,13 @@ func runServer(ctx context.Context, s Surroundings, in minioserver.Input) error 
 	if err := minioserver.BecomeUser(s.Getenv("AIS_RUN_AS")); err != nil {
 		return err
 	}
-	server, err := minioserver.Translate(in)
-	if err != nil {
+	server, err := minioserver.Translate(ctx, in)
+	switch {
+	case ctx.Err() != nil:
+		return nil // an ordinary stop
+	case ais.IsKind(err, ais.Unavailable): // a supervisor tries again
+		return err
+	case err != nil:
 		return usageError{err}
 	}
 	cfg, err := configureServer(ctx, s, server)
@@ -83,14 +99,18 @@ func runServer(ctx context.Context, s Surroundings, in minioserver.Input) error 
 		return err
 	}
 	ignoreHangup()
-	log := newServerLogger(s.Stderr, cfg, in.Flags["anonymous"] == "true")
+	log := newServerLogger(s, cfg, in.Flags["anonymous"] == "true")
 	for _, ignored := range server.Ignored {
 		log.Warn("setting ignored", "setting", ignored)
 	}
 	if server.WideConsole {
 		log.Warn("the console's address also serves S3, with its public buckets, on all interfaces; give --console-address a host to prevent that")
 	}
-	around, lock, err := node.Hold(cfg, node.Surroundings{Log: log, Announce: terminalOf(s), Version: thisBuild().Version, Plan: &server.Plan, ProbedOnPublicPort: true})
+	if len(server.Plan.Hosts) > 0 {
+		log.Info("other hosts must reach these ports", "host", cfg.Advertise, "public", cfg.Listen, "cluster", cfg.Cluster, "gossip_tcp_and_udp", cfg.Gossip)
+	}
+	around, lock, err := node.Hold(cfg, node.Surroundings{Log: log, Announce: terminalOf(s), Version: thisBuild().Version, Plan: &server.Plan, ProbedOnPublicPort: true,
+		Started: notifySystemd(ctx, s, log)})
 	if err != nil {
 		return err
 	}
@@ -112,10 +132,7 @@ func runServer(ctx context.Context, s Surroundings, in minioserver.Input) error 
 	server.Plan.Folders = minioserver.NewFolders(server.Dir, log, ofMinIO...)
 	around.Greeter = greeting(sync.OnceFunc(func() {
 		if in.Flags["quiet"] != "true" && cfg.LogFormat == "text" {
-			greetServer(s.Stdout, server, cfg)
-		}
-		if err := minioserver.NotifyReady(ctx, s.Getenv("NOTIFY_SOCKET")); err != nil {
-			log.Warn("cannot tell systemd that the server is ready", "err", err)
+			greetServer(withPriority(s, s.Stdout, slog.LevelInfo), server, cfg)
 		}
 	}))
 	var watching sync.WaitGroup
@@ -123,7 +140,7 @@ func runServer(ctx context.Context, s Surroundings, in minioserver.Input) error 
 	watch, stop := context.WithCancel(ctx)
 	defer stop()
 	watching.Go(func() { firststart.Watch(watch, onDrive) })
-	return node.Run(ctx, cfg, around)
+	return runNode(ctx, cfg, around)
 }
 
 func configureServer(ctx context.Context, s Surroundings, server *minioserver.Server) (node.Config, error) {
@@ -150,17 +167,18 @@ func readServerConfig(server *minioserver.Server) (node.Config, error) {
 	for name, value := range server.Node {
 		src.Flags[name] = []string{value}
 	}
-	cfg, err := node.ReadConfig(src)
-	if err == nil && len(cfg.Join)+len(cfg.Bootstrap) > 0 {
-		return cfg, fmt.Errorf("'ais server' creates a cluster of its own: for AIS_JOIN and AIS_BOOTSTRAP, run 'ais node --dir %s'", shellWord(cfg.Dir))
+	src.Flags["mountpath"] = server.Mountpaths
+	if strings.TrimSpace(server.Getenv("AIS_JOIN")+server.Getenv("AIS_BOOTSTRAP")) != "" {
+		return node.Config{}, fmt.Errorf("'ais server' takes its hosts from its line, as in http://node{1...4}/data: for AIS_JOIN and AIS_BOOTSTRAP, run 'ais node --dir %s'",
+			shellWord(server.Node["dir"]))
 	}
-	return cfg, err
+	return node.ReadConfig(src)
 }
 
 // privateFields are the fields of the log that --anonymous hides.
 var privateFields = [...]string{"access_key", "bucket", "client", "delete_with", "folder", "key", "name", "object", "remote", "user"}
 
-func newServerLogger(w io.Writer, cfg node.Config, anonymous bool) *slog.Logger {
+func newServerLogger(s Surroundings, cfg node.Config, anonymous bool) *slog.Logger {
 	o := &slog.HandlerOptions{Level: cfg.LogLevel}
 	if anonymous {
 		o.ReplaceAttr = func(_ []string, a slog.Attr) slog.Attr {
@@ -170,7 +188,7 @@ func newServerLogger(w io.Writer, cfg node.Config, anonymous bool) *slog.Logger 
 			return a
 		}
 	}
-	return newLoggerWith(w, cfg, o)
+	return newLoggerWith(s, cfg, o)
 }
 
 // greeting is a function as a node.Greeter.
@@ -193,6 +211,10 @@ func greetServer(w io.Writer, server *minioserver.Server, cfg node.Config) {
 	if server.Plan.AccessKey == "" {
 		rootKey = "generated at the first start; MINIO_ROOT_USER and MINIO_ROOT_PASSWORD replace it"
 	}
+	data := strings.Join(server.Drives, " ")
+	if hosts := server.Plan.Hosts; len(hosts) > 0 {
+		data += fmt.Sprintf("\n  hosts         %s\n  between them  %s (TCP), %s (TCP and UDP)\n  admin port    %s", strings.Join(hosts, " "), cfg.Cluster, cfg.Gossip, cfg.Admin)
+	}
 	next := "Sign in to the console with the root key and create a bucket, or use a terminal:"
 	if console == "off" {
 		next = "In another terminal:"
@@ -210,7 +232,7 @@ func greetServer(w io.Writer, server *minioserver.Server, cfg node.Config) {
   ais bucket create photos
   echo hello | ais put - photos/hello.txt
 
-`, console, endpoint, rootKey, server.Dir, next, endpoint)
+`, console, endpoint, rootKey, data, next, endpoint)
 }
 
 // localURL returns the URL at which this machine reaches an address that it listens on.

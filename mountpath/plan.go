@@ -327,5 +327,5 @@ func (d *decision) checkAlone(o *Options, f *finding, n int) error {
 
 func sharedError(a, b string) error {
 	return ais.Errorf(ais.Invalid, "mountpaths %s and %s are on the same filesystem: one disk failure would lose both; "+
-		"use separate disks, or for a trial start the node with --allow-shared-filesystem", a, b)
+		"check that their disks are mounted; for a trial, start the node with --allow-shared-filesystem or AIS_ALLOW_SHARED_FILESYSTEM=true", a, b)
 }

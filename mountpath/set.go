@@ -190,6 +190,13 @@ func (s *Set) Arrangement() *Arrangement { return s.now.Load() }
 // Paths is all mountpaths of the set, those that do not serve too.
 func (s *Set) Paths() []*Path { return s.Arrangement().Paths }
 
+// Detached reports whether a command has taken the mountpath at dir out of the set, and none has attached it since.
+func (s *Set) Detached(dir string) bool {
+	s.changing.Lock()
+	defer s.changing.Unlock()
+	return slices.Contains(s.id.Detached, dir)
+}
+
 // Close gives the locks back. The stores on the mountpaths must be closed before.
 func (s *Set) Close() error {
 	s.changing.Lock()

@@ -39,6 +39,8 @@ type Options struct {
 	Log   *slog.Logger
 	// Waiting is called with a sentence for operators whenever the reason for waiting is logged.
 	Waiting func(why string)
+	// ProbedAsMinIO passes the health checks that MinIO passes while it waits for its peers.
+	ProbedAsMinIO bool
 }
 
 // RootKeyDigest returns the value of discovery.Status.RootKey for a configured root key.
@@ -54,7 +56,7 @@ func RootKeyDigest(accessKey, secret string) string {
 func Run(ctx context.Context, ln net.Listener, o Options) (Decision, error) {
 	v := &voter{Options: o}
 	v.status.Store(&o.Self)
-	stop, err := serve(ctx, ln, o.Secret, v.current, o.Log)
+	stop, err := serve(ctx, ln, &o, v.current)
 	if err != nil {
 		return Decision{}, err
 	}

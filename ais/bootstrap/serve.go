@@ -13,6 +13,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/ais/discovery"
+	"github.com/ais/ais/internal/httpserver"
 	"github.com/ais/ais/internal/sockets/listen"
 	"github.com/ais/ais/internal/transport/join"
 )
@@ -22,9 +23,10 @@ const (
 	notFormed      = "the node is waiting to form or join a cluster"
 )
 
-// serve answers status questions on ln until stop is called. Every other request gets 503.
-func serve(ctx context.Context, ln net.Listener, secret join.Secret, status func() discovery.Status, log *slog.Logger) (stop func(), err error) {
-	handshakes, err := join.NewServer(join.Options{Secret: secret, Random: rand.Reader, Logger: log, Answer: discovery.Responder(status),
+// serve answers status questions on ln until stop is called. Other requests get 503, but see Options.ProbedAsMinIO.
+func serve(ctx context.Context, ln net.Listener, o *Options, status func() discovery.Status) (stop func(), err error) {
+	log := o.Log
+	handshakes, err := join.NewServer(join.Options{Secret: o.Secret, Random: rand.Reader, Logger: log, Answer: discovery.Responder(status),
 		Admit: func(context.Context, string, []byte) ([]byte, error) {
 			return nil, ais.Errorf(ais.Unavailable, notFormed)
 		}})
@@ -32,7 +34,7 @@ func serve(ctx context.Context, ln net.Listener, secret join.Secret, status func
 		_ = ln.Close()
 		return nil, err
 	}
-	server := &http.Server{Handler: handler{handshakes, time.Now()}, ReadTimeout: requestTimeout, WriteTimeout: requestTimeout,
+	server := &http.Server{Handler: handler{handshakes, time.Now(), o.ProbedAsMinIO}, ReadTimeout: requestTimeout, WriteTimeout: requestTimeout,
 		MaxHeaderBytes: 16 << 10, ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelDebug)}
 	server.SetKeepAlivesEnabled(false)
 	ended := make(chan struct{})
@@ -49,9 +51,16 @@ func serve(ctx context.Context, ln net.Listener, secret join.Secret, status func
 type handler struct {
 	handshakes *join.Server
 	began      time.Time
+	asMinIO    bool
 }
 
 func (h handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if h.asMinIO && (r.Method == http.MethodGet || r.Method == http.MethodHead) {
+		w.Header().Set("X-Minio-Server-Status", "offline")
+		if httpserver.IsLivenessPath(r.URL.Path) || r.URL.Path == "/minio/health/ready" {
+			return
+		}
+	}
 	if r.Method != http.MethodPost || r.URL.Path != join.Path {
 		refuse(w, r)
 		return

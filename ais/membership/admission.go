@@ -71,7 +71,7 @@ func (m *Member) bootstrap(ctx context.Context, listen func(context.Context) (ne
 	}
 	defer waiting("")
 	d, err := bootstrap.Run(ctx, ln, bootstrap.Options{Secret: secret, Client: m.discovery, Log: m.Log,
-		Waiting: waiting,
+		Waiting: waiting, ProbedAsMinIO: m.ProbedAsMinIO,
 		Self: discovery.Status{Node: m.Dir.Record.Node, Cluster: m.Dir.Record.Cluster, Phase: phase, Roles: m.Dir.Roles,
 			Bootstrap: m.Dir.Bootstrap, RootKey: bootstrap.RootKeyDigest(m.RootAccessKey, m.RootSecretKey)},
 		Store: func(phase discovery.Phase, cluster ais.ClusterID, listed map[string]ais.NodeID) error {

@@ -38,6 +38,8 @@ type Config struct {
 	Zone      string
 	Version   string // of the program
 	TLS       bool   // whether the public ports speak it
+	// ProbedAsMinIO has the public port answer health checks as MinIO does while it waits for its peers.
+	ProbedAsMinIO bool
 	// Size is that of a target; shared tells whether some of its mountpaths are on one filesystem.
 	Size func() (weight, capacityMiB uint32, shared bool)
 	// Probe makes a call that changes nothing, and that a peer answers only for the nodes in its map.
@@ -298,7 +300,8 @@ func (m *Member) join(ctx context.Context, hosts func() []string) error {
 		}
 		if last.Error() != told {
 			told = last.Error()
-			m.Log.Warn("cannot join yet", "err", last)
+			m.Log.Warn("cannot join yet", "err", last,
+				"hint", "the members' cluster ports must be open; an 'ais server' has them on loopback until it is restarted with the URLs of all hosts")
 		}
 		if err := flow.Sleep(ctx, joinAgain); err != nil {
 			return err

@@ -8,7 +8,6 @@ import (
 	"github.com/ais/ais/ais/diskservice"
 	"github.com/ais/ais/ais/mapsync"
 	"github.com/ais/ais/ais/membership"
-	"github.com/ais/ais/ais/provision"
 	"github.com/ais/ais/ais/report"
 	"github.com/ais/ais/ais/statecopy"
 	"github.com/ais/ais/cmap"
@@ -38,7 +37,7 @@ func (n *node) open(g *group) error {
 	if err := n.openDir(g); err != nil {
 		return err
 	}
-	if err := n.openCluster(g); err != nil {
+	if err := n.whileProbed(g, n.openCluster); err != nil {
 		return err
 	}
 	if n.interim != nil {
@@ -55,24 +54,13 @@ func (n *node) open(g *group) error {
 	if t != nil {
 		g.start("departure", leavePhase, func(ctx context.Context) error { return n.standing.WatchDeparture(ctx, n.redundancy.Dispensable) })
 	}
-	if err := n.provision(g); err != nil {
+	if err := n.whileProbed(g, n.provision); err != nil {
 		return err
 	}
-	return n.openDoors(n.configured())
-}
-
-// provision applies the plan of the surroundings, if there is one.
-func (n *node) provision(g *group) error {
-	plan := n.surroundings.Plan
-	if plan == nil {
-		return nil
-	}
-	p := provision.New(plan, provision.Parts{FS: n.dir.FS, Dir: n.cfg.Dir, State: n.catchup.State(), Buckets: n.catchup,
-		Keys: n.keys, Node: n.id(), Audit: n.observer.Audit, Log: n.log, ResetKey: n.resetKey})
-	if err := p.Apply(g.ctx); err != nil {
+	if err := n.openDoors(n.configured()); err != nil {
 		return err
 	}
-	g.start("folders", frontPhase, p.FollowFolders)
+	n.attachDrives(g)
 	return nil
 }
 
@@ -105,7 +93,13 @@ func (n *node) openDir(g *group) error {
 	n.member = membership.New(membership.Config{Dir: n.dir, Network: n.network, Zone: c.Zone, Version: n.surroundings.Version,
 		Addresses: cmap.Addresses{Public: c.advertised(c.Listen), Cluster: c.advertisedToNodes(c.Cluster), Gossip: c.advertisedToNodes(c.Gossip)},
 		TLS:       c.TLSCert != "", Size: n.disks.Weigher.Size, RootAccessKey: c.RootAccessKey, RootSecretKey: c.RootSecretKey,
-		Probe: restorecheck.Probe, Announce: n.surroundings.Announce, Log: n.log})
+		Probe: restorecheck.Probe, Announce: n.surroundings.Announce, ProbedAsMinIO: n.surroundings.ProbedOnPublicPort, Log: n.log})
+	if err := n.refuseOtherCluster(g.ctx); err != nil {
+		return err
+	}
+	if n.hasPeers() {
+		n.surroundings.started()
+	}
 	if err := n.member.Admit(g.ctx, n.listenEarly, n.health.SetWaiting); err != nil {
 		return err
 	}
@@ -165,7 +159,7 @@ func (n *node) openCluster(g *group) error {
 	warnOfIgnoredRootKey(&n.cfg, n.replica.View(), n.keys, n.log)
 	n.release.gossip()
 	n.release.gossipUDP()
-	talk, err := n.member.NewGossip(n.cfg.Gossip, n.cfg.gossipContacts())
+	talk, err := n.member.NewGossip(n.cfg.Gossip, n.gossipContacts())
 	if err != nil {
 		return err
 	}

@@ -78,6 +78,15 @@ type Surroundings struct {
 	ProbedOnPublicPort bool
 	// Greeter may be nil.
 	Greeter Greeter
+	// Started tells a supervisor that the start has succeeded. A sole node calls it once it serves. A node with peers also calls it
+	// before it waits for them, because the supervisor may start them only afterwards. It may be nil.
+	Started func()
+}
+
+func (s Surroundings) started() {
+	if s.Started != nil {
+		s.Started()
+	}
 }
 
 // Greeter tells a person how to use a node.
@@ -208,6 +217,7 @@ func (n *node) openAndServe(g *group) error {
 	g.start("public port", frontPhase, func(ctx context.Context) error { return server.Run(ctx, publicPort) })
 	g.start("configuration", storePhase, n.followConfig)
 	n.health.SetReady()
+	n.surroundings.started()
 	if n.interim != nil {
 		return nil
 	}
@@ -234,7 +244,8 @@ type node struct {
 	group        *group
 	closers      []func() error // in the order of opening
 
-	interim *interim // nil in an ordinary process
+	interim *interim             // nil in an ordinary process
+	line    atomic.Pointer[line] // nil without a plan, and until that is applied
 
 	dir           *nodedir.Dir
 	member        *membership.Member

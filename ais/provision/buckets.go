@@ -11,6 +11,9 @@ import (
 
 func (p *Provisioner) applyBuckets(ctx context.Context) error {
 	for _, b := range p.plan.Buckets {
+		if !p.due(bucketVariable(b.Name)) {
+			continue
+		}
 		if err := p.createBucket(ctx, b); err != nil {
 			return err
 		}

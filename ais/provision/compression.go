@@ -10,6 +10,9 @@ import (
 // applyCompression extends the plan's compression to the existing buckets, because MinIO's switch covers all. It leaves out
 // those that have declined it, and those that encrypt their objects, which gain nothing.
 func (p *Provisioner) applyCompression(ctx context.Context) error {
+	if !p.due(settingVariable(control.BucketCompression)) {
+		return nil
+	}
 	view := p.State.View()
 	if p.plan.Settings[control.BucketCompression] != ais.CompressionZstd || view.Config().Get(control.BucketCompression).Text() != ais.CompressionZstd {
 		return nil

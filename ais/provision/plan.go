@@ -18,6 +18,17 @@ type Plan struct {
 	Buckets []Bucket
 	// Folders may be nil.
 	Folders Folders
+	// Drives are those that the line names for this node. Hosts are the public addresses on a line of URLs.
+	Drives []Drive
+	Hosts  []string
+}
+
+// Drive is a directory of the line.
+type Drive struct {
+	Path   string
+	Places []string // where its mountpath is, if it has one
+	// CheckBlank fails if it must not become a new mountpath, with Unavailable if that may pass. Nil: it never becomes one.
+	CheckBlank func() error
 }
 
 // Bucket is a bucket of the root user.

@@ -25,6 +25,9 @@ type Parts struct {
 	Log     *slog.Logger
 	// ResetKey is the root key that a reset adds at this start, or "". It stays until the next one.
 	ResetKey string
+	// HasPeers says that other nodes apply plans too. DigestKey is a secret of the cluster. See variables.go.
+	HasPeers  bool
+	DigestKey []byte
 }
 
 // State is the control state.
@@ -52,8 +55,9 @@ type Audit interface {
 // Provisioner applies one plan.
 type Provisioner struct {
 	Parts
-	plan   *Plan
-	record *record
+	plan    *Plan
+	record  *record
+	digests map[variable]string // of the plan
 }
 
 // New returns a provisioner. It starts nothing.
@@ -66,12 +70,14 @@ func (p *Provisioner) Apply(ctx context.Context) (err error) {
 	if p.record, err = readRecord(p.FS, p.Dir, p.Log); err != nil {
 		return err
 	}
+	p.digests = p.digestPlan()
 	for _, step := range []func(context.Context) error{p.applyRootKey, p.applySettings, p.applyCompression, p.applyBuckets, p.applyFolders} {
 		if err := p.persist(ctx, step); err != nil {
 			return err
 		}
 	}
-	return nil
+	p.record.Variables = p.digests
+	return p.record.save()
 }
 
 func (p *Provisioner) persist(ctx context.Context, step func(context.Context) error) error {

@@ -20,6 +20,8 @@ type record struct {
 	RootKeys []string `json:"root_keys"` // nil until the first plan has run
 	Settings []string `json:"settings,omitempty"`
 	Folders  []string `json:"folders,omitempty"`
+	// Variables has the digests of the last plan that was applied to its end.
+	Variables map[variable]string `json:"variables,omitempty"`
 
 	fs     disk.FS
 	name   string

@@ -30,6 +30,10 @@ func (p *Provisioner) applyRootKey(ctx context.Context) error {
 	if wanted == "" {
 		return p.record.save()
 	}
+	if !p.due(rootVariable) && p.ResetKey == "" {
+		p.record.RootKeys = union(p.record.RootKeys, []string{wanted})
+		return p.record.save()
+	}
 	if k, ok := p.State.View().Key(wanted); ok && !k.Root {
 		return ais.Errorf(ais.Exists, "%q cannot be the root user, because it is an access key of user %q: choose another name", wanted, k.User)
 	}

@@ -44,11 +44,15 @@ func (p *Provisioner) setChanged(ctx context.Context) error {
 	return nil
 }
 
-// droppedSettings returns the keys that an earlier plan has set, and this one does not.
+// droppedSettings returns the keys that an earlier plan has set, and this one does not. A value that a peer has set stays.
 func (p *Provisioner) droppedSettings() (dropped []string) {
 	config := p.State.View().Config()
 	for _, name := range p.record.Settings {
-		if _, kept := p.plan.Settings[control.Name(name)]; !kept && config.IsSet(control.Name(name)) {
+		key := control.Name(name)
+		if _, kept := p.plan.Settings[key]; kept || !config.IsSet(key) {
+			continue
+		}
+		if !p.HasPeers || p.record.Variables[settingVariable(key)] == p.digest(config.Get(key).String()) {
 			dropped = append(dropped, name)
 		}
 	}
@@ -60,16 +64,29 @@ func (p *Provisioner) changedSettings() map[string]string {
 	config := p.State.View().Config()
 	changed := map[string]string{}
 	for name, value := range p.plan.Defaults {
-		if !config.IsSet(name) {
+		_, kept := p.plan.Settings[name]
+		dropped := !kept && slices.Contains(p.record.Settings, string(name))
+		if !config.IsSet(name) && (!p.HasPeers || dropped) {
 			changed[string(name)] = value
 		}
 	}
 	for name, value := range p.plan.Settings {
-		current := config.Get(name)
-		wanted, err := control.ParseValue(current.Type(), value)
-		if err != nil || !config.IsSet(name) || current.String() != wanted.String() {
+		if p.due(settingVariable(name)) && !hasSetting(config, name, value) {
 			changed[string(name)] = value
 		}
 	}
 	return changed
+}
+
+func hasSetting(config *control.Config, name control.Name, value string) bool {
+	return config.IsSet(name) && config.Get(name).String() == canonical(config, name, value)
+}
+
+// canonical returns a value as the cluster would show it. An invalid one stays as it is, and its proposal fails.
+func canonical(config *control.Config, name control.Name, value string) string {
+	parsed, err := control.ParseValue(config.Get(name).Type(), value)
+	if err != nil {
+		return value
+	}
+	return parsed.String()
 }

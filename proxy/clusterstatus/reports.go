@@ -40,6 +40,8 @@ type NodeReport struct {
 	ClockTie  bool          `json:"clock_tie,omitempty"`
 	// CopiesSecret is set if the node's directory holds the cluster secret although the configuration supplies it.
 	CopiesSecret bool `json:"copies_secret,omitempty"`
+	// Line is nil unless the node is an 'ais server'.
+	Line *LineReport `json:"line,omitempty"`
 }
 
 // CaughtUpWith reports whether a target has nothing to backfill under a map version.

@@ -246,17 +246,9 @@ func TestServerBehavesAsMinIOsProcess(t *testing.T) {
 		t.Fatalf("the probe goes to %s, want loopback", host)
 	}
 	n.command = append(n.command, "--address", "127.0.0.2:"+port)
-	socket := "@ais-notify-" + port
-	systemd, err := new(net.ListenConfig).ListenPacket(t.Context(), "unixgram", socket)
-	importOK(t, err)
-	defer func() { importOK(t, systemd.Close()) }()
-	n.env = append(n.env, "NOTIFY_SOCKET="+socket)
+	wait := listenAsSystemd(t, n)
 	n.startServer()
-	importOK(t, systemd.SetReadDeadline(time.Now().Add(hangMax)))
-	message := make([]byte, 64)
-	if size, _, err := systemd.ReadFrom(message); err != nil || string(message[:size]) != "READY=1" {
-		t.Errorf("systemd got %q, error %v", message, err)
-	}
+	wait()
 
 	// A second server must fail at the lock, before it reads the record.
 	importOK(t, os.WriteFile(filepath.Join(volume, ".ais.sys", "takeover.json"), []byte("damaged"), 0o600))

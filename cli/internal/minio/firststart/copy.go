@@ -30,6 +30,8 @@ func (s *Server) copy(ctx context.Context, r *record, m *driveimport.Import) err
 	plan := *s.Around.Plan
 	plan.Buckets = nil // one of them would be public or in the way
 	plan.Folders = nil
+	plan.Drives = nil
+	plan.Hosts = nil
 	ready := make(started, 1)
 	around := node.Surroundings{Log: s.Around.Log.With("during", "takeover"), Announce: io.Discard, Version: s.Around.Version, Machine: s.Around.Machine,
 		Plan: &plan, Greeter: ready}
@@ -67,6 +69,7 @@ func (s *Server) privateConfig(ctx context.Context) (node.Config, error) {
 	c.Cluster = addresses[1]
 	c.Gossip = addresses[2]
 	c.Admin = addresses[3]
+	c.Bootstrap = nil
 	c.Advertise = ""
 	c.ClusterAdvertise = ""
 	c.Console = node.ConsoleOff

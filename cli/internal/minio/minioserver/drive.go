@@ -3,155 +3,174 @@
 package minioserver
 
 import (
-	"net/url"
-	"os"
+	"cmp"
+	"context"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/ais/provision"
 	"github.com/ais/ais/cli/internal/minio/miniodrive"
+	"github.com/ais/ais/internal/userinput"
 )
 
-// StateFolder is the folder in DIR that holds all state and data. No bucket name begins with a dot.
-const StateFolder = ".ais.sys"
-
-var (
-	// ellipsis matches MinIO's ranges, and their usual misspellings: two dots, and the one character that editors make of three.
-	ellipsis = regexp.MustCompile(`\{(\w+)(?:\.{2,}|…)(\w+)\}`)
-	isURL    = regexp.MustCompile(`(?i)^[a-z][a-z0-9]*://`)
-)
-
-// readDrive finds the directory. As in MinIO, MINIO_VOLUMES overrides the arguments.
-func (s *Server) readDrive(in *Input) (err error) {
-	drives := in.Args
-	if volumes := strings.Fields(s.env.take("MINIO_VOLUMES")); len(volumes) > 0 {
-		drives = volumes
-		if len(in.Args) > 0 && !slices.Equal(in.Args, volumes) {
-			s.Ignored = append(s.Ignored, "the argument "+strings.Join(in.Args, " ")+", because MINIO_VOLUMES is set")
+// readDrives decides where the node's directory is, and which mountpaths the node opens.
+//
+// An empty directory may be a blank disk or the mount point of an absent one, and nothing may be written to the latter. So only a
+// first start makes mountpaths of empty directories, and it needs all of them. A later start opens those that exist. It leaves
+// the other drives to the running node, which knows the places of its missing disks.
+//
+// Say /a has the store, and the line grows to /a /b /c while /c is not mounted. The node opens /a, attaches /b, and attaches /c
+// once that is mounted. If /a is the one that is not mounted, no drive shows a store. That is a first start, which fails at /a.
+func (s *Server) readDrives(ctx context.Context, root string) error {
+	paths := s.line.paths(func(e endpoint) bool { return e == s.self })
+	localPaths := s.line.paths(func(e endpoint) bool { return e == s.self || slices.Contains(s.local, e) })
+	if err := checkApart(localPaths); err != nil {
+		return err
+	}
+	shared, err := s.env.onOff(sharedVariable, false)
+	if err != nil {
+		return err
+	}
+	drives := lookAtAll(ctx, paths)
+	chosen := home(drives)
+	s.Dir = chosen.path
+	s.Drives = paths
+	s.Node["dir"] = filepath.Join(s.Dir, StateFolder)
+	several := len(s.line.entries) > 1
+	if err := checkDrives(drives, chosen, several); err != nil {
+		return err
+	}
+	if ais.IsKind(chosen.err, ais.Unavailable) { // it hangs
+		return chosen.err
+	}
+	if err := refuseMounts(s.Dir); err != nil {
+		return err
+	}
+	if userinput.Variable(s.Getenv("AIS_MOUNTPATH")) != "" {
+		if several {
+			return ais.Errorf(ais.Invalid, "AIS_MOUNTPATH is set beside a line of several drives: add its directories to the line, and remove the variable")
+		}
+		return nil
+	}
+	if !chosen.hasRecord {
+		if err := refuseOmittedHome(ctx, drives); err != nil {
+			return err
 		}
 	}
-	switch {
-	case len(drives) == 0 || len(drives) == 1 && drives[0] == "":
-		return ais.Errorf(ais.Invalid, "no directory is given: run 'ais server DIR', or set MINIO_VOLUMES")
-	case len(strings.Join(drives, " ")) > drivesBytesMax:
-		return ais.Errorf(ais.Invalid, "the name of the directory has more than %d bytes: check the arguments and MINIO_VOLUMES", drivesBytesMax)
-	case slices.ContainsFunc(drives, isURL.MatchString):
-		return refuseURLs(drives)
-	case len(drives) > 1 || ellipsis.MatchString(drives[0]):
-		return refuseDrives(drives)
+	rules := blankRules{root: cmp.Or(root, "/"), shared: shared}
+	s.listDrives(drives, rules)
+	if !several || slices.ContainsFunc(drives, func(d drive) bool { return d.holdsStore() }) {
+		return nil
 	}
-	if s.Dir, err = filepath.Abs(drives[0]); err != nil {
-		return ais.Errorf(ais.Invalid, "directory %q: %w", drives[0], err)
-	}
-	s.Node["dir"] = filepath.Join(s.Dir, StateFolder)
-	return checkDir(s.Dir)
+	s.Mountpaths = slices.Clone(paths)
+	s.Mountpaths[slices.Index(paths, s.Dir)] = places(s.Dir)[0]
+	return rules.checkFirstStart(drives, localPaths)
 }
 
-func refuseDrives(drives []string) error {
-	paths := expand(drives)
-	return ais.Errorf(ais.Invalid, "'ais server' takes one directory, but %s names several drives. For them, run:\n\n"+
-		"  ais node --dir /var/lib/ais --listen 0.0.0.0:9000%s%s", strings.Join(drives, " "), mountpathFlags(paths), importAdvice(paths...))
+// listDrives names the mountpaths that exist, and puts all drives into the plan.
+func (s *Server) listDrives(drives []drive, rules blankRules) {
+	for _, d := range drives {
+		for _, m := range d.mountpaths {
+			s.Mountpaths = append(s.Mountpaths, m.Dir)
+		}
+		listed := provision.Drive{Path: d.path, Places: places(d.path)}
+		if d.path != s.Dir { // that one has to be on the line, also if its mountpath was detached
+			listed.CheckBlank = func() error { return rules.check(d.path) }
+		}
+		s.Plan.Drives = append(s.Plan.Drives, listed)
+	}
 }
 
-// importAdvice follows a suggested `ais node`, if one of its directories holds MinIO's data.
-func importAdvice(dirs ...string) string {
-	i := slices.IndexFunc(dirs, miniodrive.Holds)
-	if i < 0 {
+// checkApart refuses a drive that is listed twice, or inside another.
+func checkApart(paths []string) error {
+	listed := map[string]bool{}
+	for _, path := range paths {
+		if listed[path] {
+			return ais.Errorf(ais.Invalid, "the drive %s is listed twice for this machine: name each drive once", path)
+		}
+		listed[path] = true
+	}
+	for _, path := range paths {
+		for inner := path; inner != filepath.Dir(inner); inner = filepath.Dir(inner) {
+			if listed[filepath.Dir(inner)] {
+				return ais.Errorf(ais.Invalid, "the drive %s is inside the drive %s: mount it beside that", path, filepath.Dir(inner))
+			}
+		}
+	}
+	return nil
+}
+
+// checkDrives refuses drives with data that the node would not serve.
+func checkDrives(drives []drive, chosen *drive, several bool) error {
+	for _, d := range drives {
+		if d.misuse != nil {
+			return d.misuse
+		}
+		if several && d.ofMinIO && !d.holdsStore() {
+			return refuseMinIO(d.path)
+		}
+	}
+	return checkOneOwner(slices.Concat([]drive{*chosen}, drives))
+}
+
+func refuseMinIO(path string) error {
+	single, err := miniodrive.Open(path)
+	if err != nil {
+		return err // it says how to import the data
+	}
+	_ = single.Close() // it was only read
+	return ais.Errorf(ais.Precondition, "%s holds the data of a single-drive MinIO. To take it over, run 'ais server %[1]s' once, and then add the other drives. "+
+		"To copy it into an existing store, leave it off the line, and run 'ais import --drive %[1]s'", path)
+}
+
+// checkOneOwner fails unless all drives that have an owner have that of the first.
+func checkOneOwner(drives []drive) error {
+	drives = slices.DeleteFunc(drives, func(d drive) bool { return len(d.owners()) == 0 })
+	for _, d := range drives {
+		first := drives[0].owners()[0]
+		for _, owner := range d.owners() {
+			switch {
+			case owner.Cluster != first.Cluster:
+				return ais.Errorf(ais.Precondition, "%s belongs to cluster %s, but %s to cluster %s, and two stores cannot be merged. Take one of them off the line. "+
+					"To copy its objects, run it as a server of its own and use 'ais import REMOTE'; to reuse its disk, erase it", d.path, owner.Cluster, drives[0].path, first.Cluster)
+			case owner.Target != first.Target:
+				return ais.Errorf(ais.Precondition, "%s belongs to node %s, but %s to node %s: give each node its own drives again, or erase the disk to reuse it",
+					d.path, owner.Target, drives[0].path, first.Target)
+			}
+		}
+	}
+	return nil
+}
+
+// refuseOmittedHome fails if the node's directory is on a drive that is mounted, but not on the line.
+func refuseOmittedHome(ctx context.Context, drives []drive) error {
+	for _, d := range drives {
+		for _, m := range d.mountpaths {
+			var others []string
+			for _, member := range m.Listed {
+				path := strings.TrimSuffix(member.Dir, places("/")[0])
+				if !slices.ContainsFunc(drives, func(listed drive) bool { return listed.path == path }) {
+					others = append(others, path)
+				}
+			}
+			for _, other := range lookAtAll(ctx, others) {
+				if other.hasRecord && other.record.Node.Target() == m.Target {
+					return ais.Errorf(ais.Precondition, "%s belongs to a server that keeps its users and settings in %s: add %s to the line",
+						d.path, filepath.Join(other.path, StateFolder), other.path)
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// importAdvice follows a suggested `ais node`, if the server's directory holds MinIO's data.
+func importAdvice(dir string) string {
+	if !miniodrive.Holds(dir) {
 		return ""
 	}
-	return "\n\nThat node would start empty: " + dirs[i] + " holds MinIO's data, which 'ais node' does not read. " +
+	return "\n\nThat node would start empty: " + dir + " holds MinIO's data, which 'ais node' does not read. " +
 		"To move the data, run the node on other directories and ports beside MinIO, and use 'ais import REMOTE'"
-}
-
-func refuseURLs(drives []string) error {
-	var hosts, paths []string
-	for _, drive := range expand(drives) {
-		u, err := url.Parse(drive)
-		if err != nil || u.Hostname() == "" {
-			continue
-		}
-		host := u.Host
-		if u.Port() == "" {
-			host += ":9000"
-		}
-		if !slices.Contains(hosts, host) {
-			hosts = append(hosts, host)
-		}
-		if host == hosts[0] && u.Path != "" {
-			paths = append(paths, u.Path)
-		}
-	}
-	if len(hosts) == 0 {
-		hosts = []string{"HOST:9000", "..."}
-	}
-	return ais.Errorf(ais.Invalid, "'ais server' runs one node on one directory, and takes no URLs. For a cluster, run this on each host, with the same AIS_CLUSTER_SECRET:\n\n"+
-		"  ais node --dir /var/lib/ais --listen 0.0.0.0:%s --advertise THIS_HOST --bootstrap %s%s%s",
-		hosts[0][strings.LastIndex(hosts[0], ":")+1:], strings.Join(hosts, ","), mountpathFlags(paths), importAdvice(paths...))
-}
-
-func mountpathFlags(paths []string) string {
-	var flags strings.Builder
-	for _, p := range paths {
-		flags.WriteString(" --mountpath " + p)
-	}
-	return flags.String()
-}
-
-const (
-	drivesBytesMax = 4096
-	expandedMax    = 1024 // drives in a message
-)
-
-// expand replaces decimal ranges. Others, and those that would make too many drives, stay as they are.
-func expand(drives []string) []string {
-	all := slices.Clone(drives)
-	for i := 0; i < len(all); {
-		each := expandFirst(all[i], expandedMax-len(all))
-		if each == nil {
-			i++
-			continue
-		}
-		all = slices.Replace(all, i, i+1, each...)
-	}
-	return all
-}
-
-// expandFirst replaces the first range of a drive, or returns nil if that would add more than room drives.
-func expandFirst(drive string, room int) (each []string) {
-	at := ellipsis.FindStringSubmatchIndex(drive)
-	if at == nil {
-		return nil
-	}
-	from, to := drive[at[2]:at[3]], drive[at[4]:at[5]]
-	first, firstErr := strconv.Atoi(from)
-	last, lastErr := strconv.Atoi(to)
-	if firstErr != nil || lastErr != nil || last < first || last-first > room {
-		return nil
-	}
-	for n := range last - first + 1 {
-		number := strconv.Itoa(first + n)
-		padding := strings.Repeat("0", max(len(from)-len(number), 0))
-		each = append(each, drive[:at[0]]+padding+number+drive[at[1]:])
-	}
-	return each
-}
-
-// checkDir refuses a directory whose data the server would not show.
-func checkDir(dir string) error {
-	has := func(name string) bool {
-		_, err := os.Lstat(filepath.Join(dir, name))
-		return err == nil
-	}
-	switch {
-	case has(".") && !isDir(dir):
-		return ais.Errorf(ais.Invalid, "%s is not a directory", dir)
-	case has("node.json") && has(".minio.sys"):
-		return ais.Errorf(ais.Precondition, "%s holds both a node and MinIO's data: run 'ais node --dir %[1]s', and then 'ais import --drive %[1]s'", dir)
-	case has("node.json") && has("control"):
-		return ais.Errorf(ais.Precondition, "%s is the directory of a node: run 'ais node --dir %[1]s', or give 'ais server' the directory that holds %s", dir, StateFolder)
-	}
-	return refuseMounts(dir)
 }

@@ -3,9 +3,7 @@
 package minioserver
 
 import (
-	"context"
 	"errors"
-	"net"
 	"os"
 	"strconv"
 	"strings"
@@ -32,17 +30,4 @@ func BecomeUser(ids string) error {
 		return ais.Errorf(ais.Denied, "cannot switch to the user %s of AIS_RUN_AS, which needs root: %w", ids, err)
 	}
 	return nil
-}
-
-// NotifyReady tells systemd that a service of Type=notify has started. socket is NOTIFY_SOCKET, or "" under any other parent.
-func NotifyReady(ctx context.Context, socket string) error {
-	if socket == "" {
-		return nil
-	}
-	conn, err := new(net.Dialer).DialContext(ctx, "unixgram", socket)
-	if err != nil {
-		return err
-	}
-	_, err = conn.Write([]byte("READY=1"))
-	return errors.Join(err, conn.Close())
 }

@@ -4,9 +4,11 @@ package minioserver
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"net"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -21,14 +23,18 @@ type Input struct {
 	Flags   map[string]string // those that were given, by long name
 	Environ []string          // NAME=VALUE
 	Secrets string            // the directory of files that are named without one, such as /run/secrets
+	Network Network           // only a line of URLs needs it
+	Root    string            // a directory on the filesystem that has the mount points; "" is /
 }
 
 // Server is the translation of an Input.
 type Server struct {
-	Dir     string            // absolute
-	Node    map[string]string // node settings that override the AIS_ variables
-	Plan    provision.Plan    // without Folders
-	Ignored []string          // the flags, variables and files that have no effect
+	Dir        string            // the drive that has the node's directory; absolute
+	Drives     []string          // all of this node
+	Mountpaths []string          // the node setting; none leaves it to the node
+	Node       map[string]string // node settings that override the AIS_ variables
+	Plan       provision.Plan    // without Folders
+	Ignored    []string          // the flags, variables and files that have no effect
 	// Loopback is a further address for the public port, or "". Certificates are the folders of further certificates.
 	Loopback     string
 	Certificates []string
@@ -36,25 +42,31 @@ type Server struct {
 	// WideConsole says that the console's address, which serves S3 too, is open to more machines than the public one.
 	WideConsole bool
 
-	env *environment
+	env   *environment
+	line  line
+	self  endpoint   // zero if the line has no URLs
+	local []endpoint // the nodes of this machine
 }
 
 // Getenv returns a variable of the process or of its file of variables.
 func (s *Server) Getenv(name string) string { return s.env.values[name] }
 
-// Translate checks an input and translates it. Its errors say what to change.
-func Translate(in Input) (*Server, error) {
+// Translate checks an input and translates it. Its errors say what to change. They are Unavailable if a later attempt may
+// succeed without a change of the input.
+func Translate(ctx context.Context, in Input) (*Server, error) {
 	env, err := readEnvironment(in.Environ, in.Secrets)
 	if err != nil {
 		return nil, err
 	}
 	s := &Server{Node: map[string]string{}, env: env}
-	for _, step := range []func(*Input) error{s.readDrive, s.readFlags, s.readAddresses, s.readCertificates} {
+	readAddresses := func(in *Input) error { return s.readAddresses(ctx, in) }
+	readDrives := func(in *Input) error { return s.readDrives(ctx, in.Root) }
+	for _, step := range []func(*Input) error{s.readLine, s.readFlags, readAddresses, s.readCertificates, readDrives} {
 		if err := step(&in); err != nil {
 			return nil, err
 		}
 	}
-	for _, step := range []func() error{s.readRootKey, s.readSettings, s.readDomains, s.readWebhooks, s.readBuckets, s.readTakeover, s.refuseWeakening} {
+	for _, step := range []func() error{s.checkScheme, s.readRootKey, s.readSettings, s.readDomains, s.readWebhooks, s.readBuckets, s.readTakeover, s.refuseWeakening} {
 		if err := step(); err != nil {
 			return nil, err
 		}
@@ -81,8 +93,14 @@ func (s *Server) readFlags(in *Input) error {
 	return nil
 }
 
-func (s *Server) readAddresses(in *Input) error {
-	address := cmp.Or(s.flagOrVariable(in, "address", "MINIO_ADDRESS"), ":9000")
+func (s *Server) readAddresses(ctx context.Context, in *Input) error {
+	address := s.flagOrVariable(in, "address", "MINIO_ADDRESS")
+	if s.line.scheme != "" {
+		if err := s.readHosts(ctx, in.Network, address); err != nil {
+			return err
+		}
+	}
+	address = cmp.Or(address, fmt.Sprint(":", cmp.Or(s.self.port, defaultPort)))
 	port, err := portOf("--address", address)
 	if err != nil {
 		return err
@@ -91,7 +109,8 @@ func (s *Server) readAddresses(in *Input) error {
 		return ais.Errorf(ais.Invalid, "--address %q: choose a port, such as :9000", address)
 	}
 	s.Node["listen"] = address
-	if host, _, _ := net.SplitHostPort(address); !listensEverywhere(address) && host != "localhost" && host != "127.0.0.1" {
+	sharesPort := slices.ContainsFunc(s.local, func(e endpoint) bool { return e != s.self && e.port == s.self.port })
+	if host, _, _ := net.SplitHostPort(address); !listensEverywhere(address) && host != "localhost" && host != "127.0.0.1" && !sharesPort {
 		s.Loopback = fmt.Sprint("127.0.0.1:", port) // for health checks, as in MinIO
 	}
 	browser, err := s.env.onOff("MINIO_BROWSER", true)

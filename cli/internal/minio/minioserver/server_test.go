@@ -29,7 +29,7 @@ func (s start) translate(t *testing.T) (*Server, error) {
 	if s.args == "" {
 		args = []string{"data"}
 	}
-	return Translate(Input{Args: args, Flags: s.flags, Environ: append(strings.Fields(s.env), "HOME=home"), Secrets: "secrets"})
+	return Translate(t.Context(), Input{Args: args, Flags: s.flags, Environ: append(strings.Fields(s.env), "HOME=home"), Secrets: "secrets", Network: testNetwork{}, Root: "."})
 }
 
 func writeFiles(t *testing.T, files map[string]string) {
@@ -141,17 +141,7 @@ func TestRefusals(t *testing.T) {
 		want string
 	}{
 		{start{args: " "}, "no directory"},
-		{start{args: "/a /b"}, "ais node --dir /var/lib/ais --listen 0.0.0.0:9000 --mountpath /a --mountpath /b"},
-		{start{args: "disk{1...3}"}, "--mountpath disk1 --mountpath disk2 --mountpath disk3"},
-		{start{args: "disk{09..10}"}, "--mountpath disk09 --mountpath disk10"},
-		{start{args: "disk{1…2}"}, "--mountpath disk1 --mountpath disk2"},
-		{start{args: "disk{a...f}"}, "several drives"},
-		{start{args: "disk{1...4}", files: map[string]string{"disk2/.minio.sys/format.json": "{}"}}, "disk2 holds MinIO's data"},
 		{start{env: "MINIO_KMS_SECRET_KEY=k:dg==", files: map[string]string{"data/.minio.sys/format.json": "{}"}}, "ais import REMOTE"},
-		{start{args: "d{1...999}{1...999}{1...999}{1...99999999999999999999}"}, "several drives"},
-		{start{env: "MINIO_VOLUMES=/mnt/d{1...2}"}, "--mountpath /mnt/d1 --mountpath /mnt/d2"},
-		{start{args: "http://n{1...2}/d{1...2}"}, "--bootstrap n1:9000,n2:9000 --mountpath /d1 --mountpath /d2"},
-		{start{args: "https://n:9100/d"}, "--listen 0.0.0.0:9100"},
 		{start{files: map[string]string{"data/node.json": "", "data/control/": ""}}, "ais node --dir"},
 		{start{files: map[string]string{"data/node.json": "", "data/control/": "", "data/.minio.sys/": ""}}, "ais import --drive"},
 		{start{args: "/"}, "is a mount point"}, // at least /proc is one
@@ -165,7 +155,7 @@ func TestRefusals(t *testing.T) {
 		{start{env: "MINIO_ADDRESS=9000"}, "HOST:PORT"},
 		{start{env: "MINIO_BROWSER=maybe"}, "on or off"},
 		{start{env: "AIS_TAKEOVER=yes"}, "copy or move"},
-		{start{args: strings.Repeat("{1...999}", 450)}, "several drives"},
+		{start{args: strings.Repeat("{1...999}", 450)}, "more than 16384 drives"},
 		{start{args: strings.Repeat("{1...999}", 2000)}, "more than 4096 bytes"},
 		{start{env: "MINIO_CONFIG_ENV_FILE=/dev/zero"}, "larger than 4 MiB"},
 		{start{env: "MINIO_NOTIFY_WEBHOOK_ENABLE_A=on"}, "MINIO_NOTIFY_WEBHOOK_ENDPOINT_A is not set"},
