@@ -808,6 +808,18 @@ paths:
           description: The state.
           content: {application/json: {schema: {$ref: "#/components/schemas/Cluster"}}}
         default: {$ref: "#/components/responses/Error"}
+  /v1/cluster/space:
+    get:
+      tags: [cluster]
+      operationId: getSpace
+      summary: Show what is stored, and how much more fits under each policy
+      description: Requires `ais-admin:ViewCluster`.
+      responses:
+        "200":
+          description: The space of the cluster, its policies and its buckets.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Space"}}}
+        "403": {$ref: "#/components/responses/Error"}
+        default: {$ref: "#/components/responses/Error"}
   /v1/cluster/map:
     get:
       tags: [cluster]
@@ -3330,6 +3342,7 @@ components:
             estimated_end: {type: string, format: date-time}
         repair: {$ref: "#/components/schemas/Repair"}
         upgrade: {$ref: "#/components/schemas/Upgrade"}
+        space: {$ref: "#/components/schemas/Space"}
         pools: {type: array, items: {$ref: "#/components/schemas/Pool"}, description: Absent in a cluster without capacity disks.}
         plain_data: {type: boolean, description: "True while `cluster.encrypt_data` is false, so that object data travels between nodes outside TLS; absent otherwise."}
         nodes: {type: array, items: {$ref: "#/components/schemas/Node"}}
@@ -3398,6 +3411,61 @@ components:
       required: [changed]
       properties:
         changed: {type: boolean, description: False if there was nothing to do.}
+    Space:
+      type: object
+      description: |
+        What the cluster stores, and how much more fits. Only `GET /v1/cluster/space` has the lists of policies and buckets.
+        The figures of disks are absent if they are 0, or if a target is silent.
+
+        An attach, a decommission, its preview and a change of policy have the room before and after in the response header
+        `Ais-Room`, as a JSON object with `before_bytes`, `before_as`, `after_bytes` and `after_as`. It needs `ais-admin:ViewCluster`,
+        and an answer from every target.
+      additionalProperties: false
+      properties:
+        stored_bytes: {type: integer, format: int64, description: "The size of all objects and devices, without redundancy. Absent if it cannot be counted now, or without `ais-admin:ViewCluster`."}
+        room: {$ref: "#/components/schemas/Room"}
+        silent: {type: array, items: {type: string}, description: "The IDs of the targets that have not reported their disks. `room`, which is that of the default policy, is then absent."}
+        used_bytes: {type: integer, format: int64, description: "The disk space that all data takes, without `backup_bytes`."}
+        coding_bytes: {type: integer, format: int64, description: The disk space in copies that wait for erasure coding.}
+        vacuum_bytes: {type: integer, format: int64, description: The disk space in volumes that vacuum can free.}
+        backup_bytes: {type: integer, format: int64, description: The disk space in emptied files that stay for a backup that may be running.}
+        policies: {type: array, items: {$ref: "#/components/schemas/Room"}, description: "The default policy, those in use, and others that suit the cluster."}
+        buckets:
+          type: array
+          description: The largest first.
+          items:
+            type: object
+            additionalProperties: false
+            required: [bucket, policy, stored_bytes]
+            properties:
+              bucket: {type: string}
+              policy: {type: string}
+              stored_bytes: {type: integer, format: int64}
+              used_bytes: {type: integer, format: int64, description: "The disk space, calculated for objects that no longer wait for erasure coding."}
+    Room:
+      type: object
+      description: How much fits under one policy, and what that survives on this cluster.
+      additionalProperties: false
+      required: [policy, stored_as, bytes, capacity_bytes, nodes, disks]
+      properties:
+        policy: {type: string}
+        stored_as: {type: string, example: ec=2+2, description: The copies or the code that the policy gives on this cluster.}
+        bytes: {type: integer, format: int64, description: The estimated size of the further objects that fit.}
+        capacity_bytes: {type: integer, format: int64, description: What would fit if the cluster were empty.}
+        converted_bytes: {type: integer, format: int64, description: "What `bytes` would be if all buckets had the policy; only in `policies`."}
+        nearly_full: {type: boolean}
+        limit:
+          type: object
+          description: The node or disk that is full while others still have room; absent if the disks fill about evenly.
+          additionalProperties: false
+          required: [node, unused_bytes]
+          properties:
+            node: {type: string}
+            mountpath: {type: string, description: "Absent if the whole node is the limit, or without `ais-admin:ViewCluster`."}
+            unused_bytes: {type: integer, format: int64, description: The disk space that then stays unused.}
+        zones: {type: integer, description: The zone failures that the policy survives; absent unless there are several zones.}
+        nodes: {type: integer, description: The node failures that it survives.}
+        disks: {type: integer, description: The disk failures that it survives.}
     Pool:
       type: object
       description: The space of the enabled disks of one storage pool, on the nodes that respond. Each filesystem counts once.
@@ -3802,6 +3870,8 @@ components:
         missed: {type: integer, format: int64, description: Slots and shards of a disk that is out of service that are not restored yet.}
         missed_shards: {type: integer, format: int64, description: The shards among them. A missing shard counts for every disk that may have held it.}
         doubted: {type: integer, format: int64, description: "Slots in which damage may have hidden keys, until they are restored or the loss is accepted."}
+        filesystem: {type: string, description: "Equal for the mountpaths of one host that share their space. It can change at a restart, and needs `ais-admin:ViewCluster`."}
+        garbage_bytes: {type: integer, format: int64, description: "The part of `used` in volumes that vacuum can free."}
         waiting_bytes: {type: integer, format: int64, description: "The part of `used` in emptied files that stay for a copy of the node that may be under way."}
         waits_ended_from: {type: string, format: date-time, description: "A copy of the node that ran at any time from then to `waits_ended_to` may be incomplete, because emptied files were removed early."}
         waits_ended_to: {type: string, format: date-time, description: "The end of that period. Both are absent a day later."}
@@ -3857,7 +3927,7 @@ components:
           default: false
           description: |
             Detach or disable the disk immediately, as if it had failed. Its data is restored from other replicas, if
-            there are any. For `pool`, accept a main pool that is too small.
+            there are any. For `pool`, accept a main pool that is too small. For `attach`, accept a disk that leaves no room.
         pool: {type: string, enum: [main, capacity], description: "Required for `pool`. For `attach` the default is `main`."}
         at: {type: string, description: "For `enable`, the new directory of the disk. The default is its previous directory."}
         must_exist: {type: boolean, default: false, description: "For `attach`, refuse a directory that does not exist instead of creating it."}

@@ -70,7 +70,7 @@ func importRemote(ctx context.Context, s Surroundings, g *globals, o serverimpor
 	if err := g.checkKeys(); err != nil {
 		return err
 	}
-	r, err := g.client(io.Discard, &g.hosts) // the report has the warnings of the jobs
+	r, err := g.client(io.Discard, nil, &g.hosts) // the report has the warnings of the jobs
 	if err != nil {
 		return err
 	}
@@ -131,8 +131,11 @@ func printImport(s Surroundings, g *globals, report *serverimport.Report, dry bo
 	if err := t.print(s.Stdout, !g.noHeaders); err != nil {
 		return err
 	}
-	if dry {
+	if dry && report.Room == nil {
+		notice(s.Stdout, "space needed and room: unknown, because a target does not answer")
+	} else if dry {
 		notice(s.Stdout, "space needed: %s, free: %s", g.units.size(report.Needed), g.units.size(report.Free))
+		notice(s.Stdout, "%s", describeRoomChange(g, *report.Room))
 	}
 	if err := printUserReport(s, g, &report.UserReport, dry); err != nil {
 		return err

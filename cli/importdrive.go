@@ -30,7 +30,7 @@ func importDrive(ctx context.Context, s Surroundings, g *globals, flags driveFla
 	if err := g.checkKeys(); err != nil {
 		return err
 	}
-	r, err := g.client(io.Discard, &g.hosts) // the report has the warnings of the jobs
+	r, err := g.client(io.Discard, nil, &g.hosts) // the report has the warnings of the jobs
 	if err != nil {
 		return err
 	}

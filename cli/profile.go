@@ -144,7 +144,7 @@ func gatherProfile(s Surroundings, g *globals, args []string) (p profile, err er
 	}
 	p.Endpoint = endpointURL(endpoint, p.CACert != "")
 	trial := connection{endpoint: p.Endpoint, caCert: p.CACert, accessKey: "unused", secretKey: "unused"}
-	if _, err := trial.client(nil, nil); err != nil {
+	if _, err := trial.client(nil, nil, nil); err != nil {
 		return p, err
 	}
 	if p.AccessKey, p.SecretKey, err = g.environmentKeys(); err != nil {

@@ -29,7 +29,7 @@ func (g *globals) connect() (*remote, error) {
 	if err := g.checkKeys(); err != nil {
 		return nil, err
 	}
-	return g.client(g.warnings, &g.hosts)
+	return g.client(g.warnings, g.printRoomChange, &g.hosts)
 }
 
 // connected returns the RunE of a command that needs a client.
@@ -47,12 +47,12 @@ func (g *globals) connected(run func(c *cobra.Command, args []string, r *remote)
 const dialTimeout = 10 * time.Second
 
 // client checks the endpoint and the CA file, and makes a client.
-func (c *connection) client(warnings io.Writer, hosts *hostNames) (*remote, error) {
+func (c *connection) client(warnings io.Writer, onRoom func(api.RoomChange), hosts *hostNames) (*remote, error) {
 	trust, err := c.trusted()
 	if err != nil {
 		return nil, usageError{err}
 	}
-	client, err := api.New(api.Options{Endpoint: c.endpoint, AccessKey: c.accessKey, Secret: c.secretKey, Trust: trust, Warnings: warnings,
+	client, err := api.New(api.Options{Endpoint: c.endpoint, AccessKey: c.accessKey, Secret: c.secretKey, Trust: trust, Warnings: warnings, OnRoom: onRoom,
 		DialTimeout: dialTimeout, SessionToken: c.sessionToken, BearerToken: c.bearerToken})
 	if err != nil {
 		return nil, usagef("endpoint %q: want HOST:PORT, http://HOST:PORT or https://HOST:PORT, without a path", c.endpoint)

@@ -20,7 +20,7 @@ func newShow(s Surroundings, g *globals) *cobra.Command {
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(newShowCluster(s, g), newShowMap(s, g), newShowConfig(s, g), newShowRebalance(s, g), newShowJob(s, g), newShowStorage(s, g), newShowInspect(s, g),
 		newShowPerformance(s, g), newShowLog(s, g))
-	c.AddCommand(newShowReplication(s, g))
+	c.AddCommand(newShowReplication(s, g), newShowSpace(s, g))
 	return c
 }
 
@@ -30,6 +30,7 @@ func newShowCluster(s Surroundings, g *globals) *cobra.Command {
 		Short: "Show the nodes, failure tolerance and warnings",
 		Long: `Show the state of the cluster, its warnings, and tables of nodes, job runners and buckets. The output
 fits 100 columns: a wider table continues in a second one. --no-headers prints only the nodes, one line each.
+The line "room" says how much more fits; 'ais show space' has the details.
 
 Nodes:
   VOTE     the node's part in electing the primary
@@ -80,6 +81,9 @@ func printCluster(s Surroundings, g *globals, cluster *api.Cluster) error {
 	printLabelled(s.Stdout, "map", describeMap(cluster.Map))
 	if cluster.Quorum != nil {
 		printLabelled(s.Stdout, "quorum", describeQuorum(cluster.Quorum))
+	}
+	if cluster.Space != nil {
+		printRoom(s, g, cluster.Space)
 	}
 	if cluster.PlainData {
 		printLabelled(s.Stdout, "network", "object data is not encrypted between nodes (cluster.encrypt_data=false)")
@@ -235,7 +239,7 @@ func fill(g *globals, mountpaths []api.Mountpath) (capacity, used string) {
 	for _, m := range mountpaths {
 		share := float64(max(m.Sharing, 1))
 		total += float64(m.Total) / share
-		free += float64(m.Free) / share
+		free += float64(m.Free)/share + float64(m.WaitingBytes)
 	}
 	if total == 0 {
 		return "-", "-"
@@ -250,7 +254,8 @@ func newShowStorage(s Surroundings, g *globals) *cobra.Command {
 		Long: `Show the state and free space of each mountpath. RESERVED is space that client writes cannot use. LEAVING
 counts the slots and shards that must move off the disk; slots shown as waiting need a backfill first.
 MISSED counts the slots and shards of a disk that is out of service that are not restored yet. POOL is
-shown if there are capacity disks.`,
+shown if there are capacity disks. Files that are kept for a backup count as free, because they go when
+space is short.`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			cluster, err := r.Cluster(c.Context())
@@ -286,11 +291,11 @@ func printStorage(s Surroundings, g *globals, nodes []api.Node) error {
 	t := table{headers: []string{"NODE", "MOUNTPATH", "STATE", "USED", "RESERVED", "FREE", "TOTAL", "LEAVING", "MISSED", "ERROR"}}
 	for _, n := range nodes {
 		for _, m := range n.Mountpaths {
-			free, total := g.units.size(m.Free), g.units.size(m.Total)
+			free, total := g.units.size(m.Free+m.WaitingBytes), g.units.size(m.Total)
 			if m.Unmeasured() {
 				free, total = api.StateUnknown, api.StateUnknown
 			}
-			t.add(n.ID, orDash(m.Path), m.State, g.units.size(m.Used), g.units.size(m.Reserved), free, total,
+			t.add(n.ID, orDash(m.Path), m.State, g.units.size(m.Used-m.WaitingBytes), g.units.size(m.Reserved), free, total,
 				describeLeaving(&m), strconv.FormatInt(m.Missed, 10), describeTrouble(&m))
 		}
 	}

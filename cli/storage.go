@@ -19,7 +19,10 @@ func newStorage(s Surroundings, g *globals) *cobra.Command {
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	m.AddCommand(
 		mountpathVerb(s, g, api.AttachMountpath, "Add a disk to a node", `Add a disk to a node. PATH is a directory on NODE, preferably on a filesystem of its own. A share of the
-node's data moves to the new disk.`),
+node's data moves to the new disk. The command prints the room before and after.
+
+While the cluster has fewer disks than a bucket has copies, a new disk adds a copy and no room. The command is
+refused if the stored objects would then no longer fit.`),
 		mountpathVerb(s, g, api.DetachMountpath, "Drain and permanently remove a disk", `Move all data to other disks, and then remove the disk permanently. 'ais show storage NODE' lists
 the disk until it is empty, and 'ais wait resilver' waits for that. The command is refused if a bucket would
 then survive no disk failure.
@@ -72,6 +75,7 @@ func mountpathVerb(s Surroundings, g *globals, verb api.MountpathVerb, short, lo
 	}
 	switch verb {
 	case api.AttachMountpath:
+		c.Flags().BoolVar(&change.Force, "force", false, "attach the disk even if that leaves no room for uploads")
 		c.Flags().StringVar(&change.Pool, "pool", "", "main (the default), or capacity for a disk that holds only erasure-coded shards")
 		_ = c.RegisterFlagCompletionFunc("pool", cobra.FixedCompletions(poolNames(), cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	case api.EnableMountpath:

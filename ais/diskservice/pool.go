@@ -1,15 +1,11 @@
 package diskservice
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"io/fs"
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/mountpath/space"
 	"github.com/ais/ais/target"
@@ -18,20 +14,6 @@ import (
 func poolNamed(name string) (pool mountpath.Pool, err error) {
 	err = pool.UnmarshalText([]byte(name))
 	return pool, err
-}
-
-func attach(ctx context.Context, files disk.FS, t *target.Target, c api.MountpathChange) error {
-	pool, err := poolNamed(cmp.Or(c.Pool, api.PoolMain))
-	if err != nil {
-		return err
-	}
-	if c.MustExist {
-		if _, err := files.Stat(c.Path); errors.Is(err, fs.ErrNotExist) {
-			return ais.Errorf(ais.Invalid, "%s does not exist on the node: mount the disk there, or create the directory on it", c.Path)
-		}
-	}
-	_, err = t.Disks().Attach(ctx, c.Path, pool)
-	return err
 }
 
 func (s *Service) setPool(ctx context.Context, t *target.Target, p *mountpath.Path, c api.MountpathChange) error {

@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/common/expfmt"
 	"github.com/valyala/fasthttp"
 
+	"github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/httpserver"
 )
 
@@ -18,10 +19,8 @@ type Cluster struct {
 	NodesOnline, NodesOffline   int
 	DrivesOnline, DrivesOffline int
 	Buckets                     int
-	// Total and Free are the bytes of the filesystems. Reserved is the part of Free that clients cannot fill.
-	Total, Free, Reserved int64
-	// Redundancy is the bytes that a new bucket stores for each byte of an object.
-	Redundancy float64
+	Total, Free                 int64        // bytes of the filesystems
+	Room                        *client.Room // under the default policy; nil if it is not known
 }
 
 // Handler answers scrapes. It gathers for one at a time, because anyone may be allowed to ask.

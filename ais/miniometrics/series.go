@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	dto "github.com/prometheus/client_model/go"
+
+	"github.com/ais/ais/api/client"
 )
 
 // series is one of MinIO's series, in versions 2 and 3 of its metrics. Either name may be "".
@@ -34,6 +36,8 @@ func all() []series {
 		}
 		return 0
 	})
+	capacity := ofRoom(func(r *client.Room) int64 { return r.CapacityBytes })
+	room := ofRoom(func(r *client.Room) int64 { return r.Bytes })
 	return []series{
 		{"cluster_health_status", "cluster", "cluster_erasure_set_overall_health", "cluster/erasure-set", false, healthy},
 		{"cluster_health_erasure_set_status", "cluster", "cluster_erasure_set_health", "cluster/erasure-set", false, healthy},
@@ -46,10 +50,8 @@ func all() []series {
 		{"cluster_drive_total", "cluster", "cluster_health_drives_count", health, false, ofCluster(func(c Cluster) int { return c.DrivesOnline + c.DrivesOffline })},
 		{"cluster_capacity_raw_total_bytes", "cluster", "cluster_health_capacity_raw_total_bytes", health, false, ofCluster(func(c Cluster) int64 { return c.Total })},
 		{"cluster_capacity_raw_free_bytes", "cluster", "cluster_health_capacity_raw_free_bytes", health, false, ofCluster(func(c Cluster) int64 { return c.Free })},
-		{"cluster_capacity_usable_total_bytes", "cluster", "cluster_health_capacity_usable_total_bytes", health, false,
-			ofCluster(func(c Cluster) float64 { return float64(c.Total-c.Reserved) / c.Redundancy })},
-		{"cluster_capacity_usable_free_bytes", "cluster", "cluster_health_capacity_usable_free_bytes", health, false,
-			ofCluster(func(c Cluster) float64 { return float64(c.Free-c.Reserved) / c.Redundancy })},
+		{"cluster_capacity_usable_total_bytes", "cluster", "cluster_health_capacity_usable_total_bytes", health, false, capacity},
+		{"cluster_capacity_usable_free_bytes", "cluster", "cluster_health_capacity_usable_free_bytes", health, false, room},
 		{"cluster_bucket_total", "cluster", "cluster_usage_objects_buckets_count", usage, false, ofCluster(func(c Cluster) int { return c.Buckets })},
 		{"cluster_usage_total_bytes", "cluster", "cluster_usage_objects_total_bytes", usage, false, total("ais_bucket_bytes")},
 		{"cluster_usage_object_total", "cluster", "cluster_usage_objects_count", usage, false, total("ais_bucket_objects")},
@@ -157,6 +159,16 @@ func (s *scrape) sum(name string, key func(labels map[string]string) (string, bo
 
 func ofCluster[T int | int64 | float64](value func(Cluster) T) source {
 	return source{samples: func(s *scrape) map[string]float64 { return map[string]float64{"": float64(value(s.cluster()))} }}
+}
+
+// ofRoom has no sample while the room is not known.
+func ofRoom(value func(*client.Room) int64) source {
+	return source{samples: func(s *scrape) map[string]float64 {
+		if r := s.cluster().Room; r != nil {
+			return map[string]float64{"": float64(value(r))}
+		}
+		return nil
+	}}
 }
 
 func total(name string) source { return by("", "", name) }

@@ -6,6 +6,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/common/expfmt"
+
+	"github.com/ais/ais/api/client"
 )
 
 func TestEachPathHasItsSeries(t *testing.T) {
@@ -23,7 +25,7 @@ func TestEachPathHasItsSeries(t *testing.T) {
 		t.Fatal(err)
 	}
 	cluster := func() Cluster {
-		return Cluster{Healthy: true, DrivesOffline: 1, Total: 100, Free: 50, Reserved: 10, Redundancy: 2}
+		return Cluster{Healthy: true, DrivesOffline: 1, Total: 100, Free: 50, Room: &client.Room{Bytes: 20, CapacityBytes: 45}}
 	}
 	for call, c := range map[string]struct{ has, lacks string }{
 		"v2/metrics/cluster": {`cluster_health_status{server="n"} 1|cluster_drive_offline_total{server="n"} 1|cluster_capacity_usable_free_bytes{server="n"} 20|` +

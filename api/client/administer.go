@@ -16,7 +16,7 @@ func Administering(c *Client) *Client {
 func (c *Client) derive() *Client {
 	c.s3.mu.Lock()
 	defer c.s3.mu.Unlock()
-	return &Client{endpoint: c.endpoint, http: c.http, signer: c.signer, now: c.now, warnings: c.warnings, token: c.token, bearer: c.bearer,
+	return &Client{endpoint: c.endpoint, http: c.http, signer: c.signer, now: c.now, warnings: c.warnings, onRoom: c.onRoom, token: c.token, bearer: c.bearer,
 		s3: s3Signing{credential: c.s3.credential, signer: c.s3.signer}, administers: c.administers, ifMatch: c.ifMatch}
 }
 

@@ -32,6 +32,7 @@ type Client struct {
 	signer   *auth.Signer
 	now      func() time.Time
 	warnings io.Writer
+	onRoom   func(RoomChange)
 	s3       s3Signing
 	token    string // of temporary credentials
 	bearer   string // replaces the signer
@@ -49,6 +50,7 @@ type Options struct {
 	Trust     *x509.CertPool    // by whose certificates an https endpoint is believed; nil: the system's
 	Transport http.RoundTripper // nil: one of its own, without compression and without a proxy
 	Warnings  io.Writer         // gets a line for each HeaderWarning of a response; nil discards them
+	OnRoom    func(RoomChange)  // is called for each HeaderRoom of a response; may be nil
 	// DialTimeout limits each attempt to connect; 0 leaves that to the system. It does not apply to a custom Transport.
 	DialTimeout time.Duration
 	// SessionToken accompanies the access key and secret of temporary credentials.
@@ -85,7 +87,7 @@ func New(o Options) (*Client, error) {
 	if o.Region == "" {
 		o.Region = "us-east-1"
 	}
-	return &Client{warnings: o.Warnings, token: o.SessionToken, bearer: o.BearerToken,
+	return &Client{warnings: o.Warnings, onRoom: o.OnRoom, token: o.SessionToken, bearer: o.BearerToken,
 		endpoint: u,
 		http: &http.Client{Transport: o.Transport,
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}, // see follow
@@ -254,6 +256,7 @@ func (c *Client) exchange(r *http.Request, k *call, sent *sentBody) (*http.Respo
 	resp, err := c.http.Do(r)
 	if err == nil {
 		k.etag = resp.Header.Get("ETag")
+		c.reportRoom(resp.Header)
 		for _, text := range resp.Header.Values(HeaderWarning) {
 			if c.warnings != nil {
 				_, _ = fmt.Fprintln(c.warnings, "warning:", text) // the request has been carried out either way

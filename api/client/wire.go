@@ -163,6 +163,8 @@ type Cluster struct {
 	Quorum  *Quorum           `json:"quorum,omitempty"`
 	// Repair is absent while a target runs a release that cannot report it.
 	Repair *Repair `json:"repair,omitempty"`
+	// Space lacks its lists, which Client.Space has.
+	Space *Space `json:"space,omitempty"`
 	// Pools is absent in a cluster without capacity disks.
 	Pools   []Pool   `json:"pools,omitempty"`
 	Upgrade *Upgrade `json:"upgrade,omitempty"`
@@ -267,6 +269,8 @@ type Mountpath struct {
 	Free  int64 `json:"free"`
 	// Sharing is how many mountpaths of the node lie on this filesystem, this one included.
 	Sharing int `json:"sharing,omitempty"`
+	// Filesystem is equal for the mountpaths of one host that share their space. It can change at a restart.
+	Filesystem string `json:"filesystem,omitempty"`
 	// Used is what volumes, shards and index of the mountpath take.
 	Used     int64 `json:"used"`
 	Reserved int64 `json:"reserved,omitempty"` // what writes of clients leave free
@@ -285,6 +289,8 @@ type Mountpath struct {
 	MissedShards  int64 `json:"missed_shards,omitempty"`
 	// Doubted are the slots in which damage may have hidden keys, until they are restored or the loss is accepted.
 	Doubted int64 `json:"doubted,omitempty"`
+	// GarbageBytes is the part of Used in volumes that vacuum can free.
+	GarbageBytes int64 `json:"garbage_bytes,omitempty"`
 	// WaitingBytes is the part of Used in emptied files that stay for a copy of the node that may be under way.
 	WaitingBytes int64 `json:"waiting_bytes,omitempty"`
 	// A copy of the node that ran at any time from WaitsEndedFrom to WaitsEndedTo may be incomplete, because emptied
@@ -314,7 +320,8 @@ func (m Mountpath) Unmeasured() bool { return m.State == StateEnabled && m.Total
 type MountpathChange struct {
 	Path string `json:"path"` // its directory, or its id
 	// Force takes a disk out at once that is to be detached or disabled, as if it had died. It has a lost one forgotten
-	// though what it held may be nowhere else, and a pool changed though the main pool is too small.
+	// though what it held may be nowhere else, a pool changed though the main pool is too small, and a disk
+	// attached though that leaves no room.
 	Force bool `json:"force,omitempty"`
 	// At is where a disk is that is to be enabled, if not where it was.
 	At string `json:"at,omitempty"`

@@ -14,8 +14,8 @@ import (
 //
 // With three copies on nodes of 100, 400 and 400 GB, each node has every object, and 100 GB fit. The same holds for one
 // node with these three disks.
-func fitCopies(nodes []node, copies int) Estimate {
-	e := Estimate{Bytes: math.MaxInt64}
+func fitCopies(nodes []node, copies int) fit {
+	f := fit{Bytes: math.MaxInt64, even: math.MaxInt64}
 	var free int64
 	var disks int
 	var total uint64
@@ -29,15 +29,15 @@ func fitCopies(nodes []node, copies int) Estimate {
 		}
 		most := scale(p.free(), cmap.WholeShare, share)
 		bytes := largest(most, func(bytes int64) bool { return p.takes(bytes) >= scale(bytes, share, cmap.WholeShare) })
-		if bytes < e.Bytes {
-			e.Bytes = bytes
-			e.Limit = p.limit(bytes)
+		f.Bytes = min(f.Bytes, bytes-lostToChance(bytes, share, len(p)))
+		if bytes < f.even {
+			f.even = bytes
+			f.Limit = p.limit(bytes)
 		}
 	}
-	e.Policy = ais.Policy{Copies: min(copies, disks)}
-	e.Unused = max(free-scale(e.Bytes, total, cmap.WholeShare), 0)
-	e.Bytes -= lostToChance(e.Bytes, e.Policy.Copies, disks)
-	return e
+	f.Policy = ais.Policy{Copies: min(copies, disks)}
+	f.Unused = max(free-scale(f.even, total, cmap.WholeShare), 0)
+	return f
 }
 
 // copyShares returns how many copies of an average object each node holds, in units of cmap.WholeShare. If the nodes are
@@ -55,10 +55,12 @@ func copyShares(nodes []node, copies int) []uint64 {
 	return shares
 }
 
-// lostToChance returns by how many bytes the fullest disk ends the uploads early, because slots are counted and not
-// measured. It is one standard deviation for objects of 8 MiB: 7 % on eight disks of 1 GiB, and 0.2 % on those of 1 TiB.
-func lostToChance(bytes int64, copies, disks int) int64 {
+// lostToChance returns by how many bytes the fullest disk of a node ends the uploads early, because slots are counted and
+// not measured. It is one standard deviation for objects of 8 MiB. With three copies on eight disks, that is 7 % if each
+// has 1 GiB, and 0.2 % if each has 1 TiB. A disk with a copy of everything loses nothing.
+func lostToChance(bytes int64, share uint64, disks int) int64 {
 	const objectBytes = 8 << 20
-	variance := float64(bytes) * objectBytes * float64(disks-copies) / float64(copies)
-	return min(int64(math.Sqrt(variance)), bytes/4)
+	missed := uint64(disks)*cmap.WholeShare - share
+	variance := float64(bytes) * objectBytes * float64(missed) / float64(share)
+	return min(int64(math.Sqrt(variance)), bytes/8)
 }

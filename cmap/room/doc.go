@@ -6,6 +6,6 @@
 // code. It follows the placement of copies and of shards (docs/internals/placement.md and coding.md), and assumes that
 // copies which wait for coding are coded before a disk is full.
 //
-// Nothing here does I/O. A result depends neither on the machine nor on the order of the disks, so the control state
+// Nothing here does I/O. The result of Fit depends neither on the machine nor on the order of the disks, so the control state
 // may use it.
 package room

@@ -49,22 +49,71 @@ type Limit struct {
 	Disk string // empty unless other disks of the node keep room
 }
 
-// Fit returns how many more bytes of objects fit on the disks. Without disks or a policy, nothing does.
-func Fit(disks []Disk, policy ais.Policy) Estimate {
-	if len(disks) == 0 || policy.Copies < 1 {
-		return Estimate{}
+// Takes returns how much disk space so many bytes of objects take.
+func (e Estimate) Takes(bytes int64) int64 {
+	if e.Policy.Data > 0 {
+		return scale(bytes, 100*uint64(e.Policy.Data+e.Policy.Parity), payloadPercent*uint64(e.Policy.Data))
 	}
+	return scale(bytes, 100*uint64(e.Policy.Copies), payloadPercent)
+}
+
+// Fit returns how many more bytes of objects fit on the disks. Without disks or a policy, nothing does.
+func Fit(disks []Disk, policy ais.Policy) Estimate { return fitOn(nodesOf(disks), policy).Estimate }
+
+// Load is objects that have yet to be put on the disks.
+type Load struct {
+	Policy ais.Policy
+	Bytes  int64
+}
+
+// FitBeside is Fit for disks that must also take some loads. fill is the part of the room that those take in the fuller
+// pool, and is above 1 if they do not fit.
+//
+// A load that is a third of what fits under its own policy leaves two thirds of the room under any other in its pool.
+// That is exact if the same disk limits both, and otherwise too little.
+func FitBeside(disks []Disk, policy ais.Policy, loads []Load) (_ Estimate, fill float64) {
 	nodes := nodesOf(disks)
-	e := fitCopies(nodes, policy.Copies)
-	if code, ok := codeFor(nodes, policy); ok {
-		hot := e
-		e = fitShards(nodes, code)
-		if hot.Bytes == 0 { // no object is stored without its index entries
-			e = Estimate{Policy: code, Limit: hot.Limit, Unused: hot.Unused}
+	inCapacityPool := func(f fit) bool { return f.Policy.Data > 0 && pooled(nodes) }
+	wanted := fitOn(nodes, policy)
+	var own, other float64
+	for _, l := range loads {
+		f := fitOn(nodes, l.Policy)
+		part := float64(l.Bytes) / float64(max(f.even, 1))
+		if inCapacityPool(f) == inCapacityPool(wanted) {
+			own += part
+		} else {
+			other += part
 		}
 	}
-	e.Bytes = scale(e.Bytes, payloadPercent, 100)
-	return e
+	fill = max(own, other)
+	if fill >= 1 {
+		wanted.Bytes = 0
+		return wanted.Estimate, fill
+	}
+	wanted.Bytes -= int64(own * float64(wanted.Bytes))
+	return wanted.Estimate, fill
+}
+
+// fit is an Estimate, and the bytes that would fit if chance filled no disk ahead of the others.
+type fit struct {
+	Estimate
+	even int64
+}
+
+func fitOn(nodes []node, policy ais.Policy) fit {
+	if len(nodes) == 0 || policy.Copies < 1 {
+		return fit{}
+	}
+	f := fitCopies(nodes, policy.Copies)
+	if code, ok := codeFor(nodes, policy); ok {
+		if f.even > 0 { // no object is stored without its index entries
+			f = fitShards(nodes, code)
+		}
+		f.Policy = code
+	}
+	f.Bytes = scale(f.Bytes, payloadPercent, 100)
+	f.even = scale(f.even, payloadPercent, 100)
+	return f
 }
 
 // node is a target with its disks, by what they take. Both lists have a disk, and begin with the fullest.

@@ -123,6 +123,25 @@ func TestFitIsNearWhatWasMeasured(t *testing.T) {
 	}
 }
 
+func TestFitBeside(t *testing.T) {
+	for _, c := range []struct {
+		shape, policy, load string
+		tib                 int64
+		fits, fill          float64
+	}{
+		{"4 4 4 4", "ec=2+2", "ec=2+2", 2, 5.76, 0.258},
+		{"4 4 4 4", "ec=2+2", "copies=3", 4, 1.76, 0.773},
+		{"10,4", "copies=3", "copies=3", 5, 0, 1.289},
+		{"2,9c 2,9c 2,9c", "ec=1+2", "copies=3", 1, 8.73, 0.515}, // the pools are apart
+		{"2,9c 2,9c 2,9c", "ec=1+2", "copies=3", 3, 0, 1.546},    // but a full main pool stops all
+	} {
+		e, fill := FitBeside(shape(t, c.shape), policy(t, c.policy), []Load{{policy(t, c.load), c.tib * tb}})
+		if got := float64(e.Bytes) / tb; math.Abs(got-c.fits) > 0.01 || math.Abs(fill-c.fill) > 0.001 {
+			t.Errorf("%+v: %.3f TiB fit, and the fill is %.3f", c, got, fill)
+		}
+	}
+}
+
 func TestNothingFitsWithoutDisks(t *testing.T) {
 	if e := Fit(nil, ais.Policy{Copies: 3}); e != (Estimate{}) {
 		t.Errorf("got %+v", e)

@@ -10,16 +10,19 @@ import (
 
 // codeFor returns the code that new sets get, or false if objects stay in copies.
 func codeFor(nodes []node, policy ais.Policy) (ais.Policy, bool) {
-	pooled := slices.ContainsFunc(nodes, func(n node) bool { return n.forShards[0].Capacity })
 	for code := policy; code.Data > 0; code.Data-- {
 		if newLayout(nodes, code).possible() {
 			return code, true
 		}
-		if !pooled {
+		if !pooled(nodes) {
 			break
 		}
 	}
 	return ais.Policy{}, false
+}
+
+func pooled(nodes []node) bool {
+	return slices.ContainsFunc(nodes, func(n node) bool { return n.forShards[0].Capacity })
 }
 
 // layout is how the shards of a set may be spread.
@@ -70,7 +73,7 @@ func (l layout) holds(shard int64, takes func(pool) int64) bool {
 //
 // With 2+2 on five nodes of 100, 100, 100, 100 and 400 GB, the large node takes one shard, and the others share three.
 // A shard has 400 ÷ 3 GB, and 267 GB fit.
-func fitShards(nodes []node, code ais.Policy) Estimate {
+func fitShards(nodes []node, code ais.Policy) fit {
 	l := newLayout(nodes, code)
 	var free int64
 	for i := range nodes {
@@ -79,7 +82,8 @@ func fitShards(nodes []node, code ais.Policy) Estimate {
 	shard := largest(free/l.shards, func(shard int64) bool {
 		return l.holds(shard, func(p pool) int64 { return p.takes(shard) })
 	})
-	return Estimate{Bytes: shard * int64(code.Data), Policy: code, Limit: l.limit(shard + 1), Unused: free - shard*l.shards}
+	bytes := shard * int64(code.Data)
+	return fit{Bytes: bytes, even: bytes, Policy: code, Limit: l.limit(shard + 1), Unused: free - shard*l.shards}
 }
 
 // limit returns, for shards that are too large, the fullest of the nodes on which more room would help.

@@ -192,8 +192,16 @@ groups:
           summary: Disk {{ $labels.mountpath }} of {{ $labels.instance }} is much slower than it should be
           description: Check the kernel log and the SMART data. See "A slow disk" in docs/guides/disks.md.
 
+      - alert: AisClusterNearlyFull
+        expr: min by (job, policy) (ais_room_bytes / (ais_room_capacity_bytes > 0)) <= 0.15
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Cluster {{ $labels.job }} has at most 15% of its room for {{ $labels.policy }} left
+          description: Run `ais show space`, and see "Running out of space" in docs/guides/disks.md.
+
       - alert: AisDiskAlmostFull
-        expr: (ais_store_free_bytes - ais_store_reserve_bytes) / ais_store_total_bytes < 0.1
+        expr: (ais_store_free_bytes + ais_store_waiting_bytes - ais_store_reserve_bytes) / ais_store_total_bytes < 0.1
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -201,7 +209,7 @@ groups:
           description: Add a disk or a node, or delete objects. `ais show storage` shows all disks.
 
       - alert: AisDiskFull
-        expr: ais_store_free_bytes <= ais_store_reserve_bytes
+        expr: ais_store_free_bytes + ais_store_waiting_bytes <= ais_store_reserve_bytes
         for: 1m
         labels: {severity: critical}
         annotations:

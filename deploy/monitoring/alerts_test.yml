@@ -249,6 +249,7 @@ tests:
       - {series: 'up{job="ais", instance="a"}', values: 1x60}
       - {series: 'ais_store_total_bytes{job="ais", instance="a"}', values: 100x60}
       - {series: 'ais_store_free_bytes{job="ais", instance="a"}', values: 14x30 4x30}
+      - {series: 'ais_store_waiting_bytes{job="ais", instance="a"}', values: 0x60}
       - {series: 'ais_store_reserve_bytes{job="ais", instance="a"}', values: 5x60}
     promql_expr_test:
       - expr: *firing
@@ -260,6 +261,25 @@ tests:
         exp_samples:
           - {labels: '{alertname="AisDiskAlmostFull"}', value: 1}
           - {labels: '{alertname="AisDiskFull"}', value: 1}
+
+  - name: files that are kept for a backup count as free, and then the room runs out
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_store_total_bytes{job="ais", instance="a"}', values: 100x60}
+      - {series: 'ais_store_free_bytes{job="ais", instance="a"}', values: 10x60}
+      - {series: 'ais_store_waiting_bytes{job="ais", instance="a"}', values: 60x60}
+      - {series: 'ais_store_reserve_bytes{job="ais", instance="a"}', values: 5x60}
+      - {series: 'ais_room_capacity_bytes{job="ais", instance="a", policy="copies=3"}', values: 100x60}
+      - {series: 'ais_room_bytes{job="ais", instance="a", policy="copies=3"}', values: 16x30 14x30}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 30m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{alertname="AisClusterNearlyFull"}', value: 1}
 
   - name: the data of a node no longer fits on the others
     interval: 1m

@@ -50,6 +50,7 @@ const (
 	codeDiskDamage     code = "disk-damage"
 	codeInspectionLate code = "inspection-late"
 	codeWorkLacksSpace code = "work-lacks-space"
+	codeNearlyFull     code = "nearly-full"
 	codeNoRepairRoom   code = "no-repair-room"
 	codeNoMainDisk     code = "no-main-disk"
 	codeBackupAtRisk   code = "backup-at-risk"
@@ -164,6 +165,7 @@ var kinds = []kind{
 	{code: codeDiskSlow, severity: warning, title: "A disk is slow", private: true},
 	{code: codeInspectionLate, severity: warning, title: "The inspection of a disk is behind", private: true},
 	{code: codeWorkLacksSpace, severity: warning, title: "Background work waits for space", private: true, follows: fullness},
+	{code: codeNearlyFull, severity: warning, title: "The cluster is nearly full", follows: fullness},
 	{code: codeNoRepairRoom, severity: warning, title: "There is no room for a repair", follows: fullness},
 	{code: codeNoMainDisk, severity: warning, title: "A node has no main disk"},
 	{code: codeBackupAtRisk, severity: warning, title: "A recent backup may be incomplete"},

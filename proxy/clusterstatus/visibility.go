@@ -31,6 +31,7 @@ func showDisksTo(c *gate.Caller, disks []api.Mountpath) []api.Mountpath {
 	for i := range shown {
 		p := &shown[i]
 		p.Mount = nil
+		p.Filesystem = ""
 		if p.Reopening != nil {
 			p.Reopening = &api.Reopening{Phase: p.Reopening.Phase, Percent: p.Reopening.Percent}
 		}

@@ -129,6 +129,7 @@ func TestDocument(t *testing.T) {
 	visitCluster(t, s, c)
 	visitUsers(t, s, c)
 	visitUsage(t, s, c)
+	visitSpace(t, c)
 	visitFolders(t, s, c)
 	visitRemotes(t, s)
 	visitRemoteServer(t, s)

@@ -92,6 +92,7 @@ var routes = [...]route{
 	{http.MethodPut, "/v1/archive/{bucket}/{name}", ownCheck, 0, nil},
 	{http.MethodGet, "/v1/cluster", ownCheck, 0, (*Handler).getCluster},
 	{http.MethodGet, "/v1/cluster/map", ownCheck, 0, (*Handler).getMap},
+	{http.MethodGet, "/v1/cluster/space", gate.ViewCluster, 0, (*Handler).getSpace},
 	{http.MethodGet, "/v1/cluster/ok-to-stop", gate.ViewCluster, 0, (*Handler).checkStop},
 	{http.MethodGet, "/v1/cluster/export", rootKey, 0, (*Handler).export},
 	{http.MethodGet, "/v1/cluster/audit", gate.ManageJobs, 0, (*Handler).audit},

@@ -85,6 +85,8 @@ func TestEveryStatusOperationChecksItsCaller(t *testing.T) {
 		}},
 
 		"Usage":             {"answered", func(c *gate.Caller) string { return refused(status.Usage(ctx, c, bucket)) }},
+		"Space":             {"answered", func(c *gate.Caller) string { return refused(status.Space(ctx, c)) }},
+		"Outlook":           {"true", func(c *gate.Caller) string { return jsonOf(t, status.Outlook(ctx, c) != nil) }},
 		"ClusterUsage":      {"answered", func(c *gate.Caller) string { return refused(status.ClusterUsage(ctx, c)) }},
 		"Audit":             {"answered", func(c *gate.Caller) string { return refused(status.Audit(ctx, c, false)) }},
 		"PlanRebalance":     {"answered", func(c *gate.Caller) string { return refused(status.PlanRebalance(ctx, c)) }},

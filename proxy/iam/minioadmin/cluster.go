@@ -54,11 +54,10 @@ func getQuota(r *request) (any, error) {
 // object is a JSON object.
 type object = map[string]any
 
-// describeCluster shows the cluster as one pool with one set of all disks. Its parity is 0, because each bucket has its own
-// redundancy.
+// describeCluster shows the cluster as one pool with one set of all disks. Its parity is the disks that the default policy can lose.
 func describeCluster(r *request) (any, error) {
-	nodes := r.service.config.Cluster.Status(r.ctx, r.Caller).Nodes
-	targets := slices.DeleteFunc(slices.Clone(nodes), func(n api.Node) bool { return !slices.Contains(n.Roles, "target") })
+	status := r.service.config.Cluster.Status(r.ctx, r.Caller)
+	targets := slices.DeleteFunc(slices.Clone(status.Nodes), func(n api.Node) bool { return !slices.Contains(n.Roles, "target") })
 	network := object{}
 	for _, t := range targets {
 		network[t.Addresses.Public] = showOnline(isOnline(t))
@@ -74,6 +73,7 @@ func describeCluster(r *request) (any, error) {
 		servers = append(servers, object{"state": showOnline(isOnline(t)), "endpoint": t.Addresses.Public, "uptime": int64(uptime.Seconds()),
 			"version": t.Version, "network": network, "drives": drives, "poolNumber": 1, "poolNumbers": []int{1}})
 	}
+	parity := disks.showRoom(status.Space.Room)
 	usage, err := r.service.config.Cluster.ClusterUsage(r.ctx, r.Caller)
 	counted := func(field string, n int64) object {
 		if err != nil { // the state of the nodes matters most when some cannot count
@@ -88,7 +88,7 @@ func describeCluster(r *request) (any, error) {
 		"buckets": object{"count": countBuckets(v)}, "objects": counted("count", usage.Objects), "versions": counted("count", usage.Versions),
 		"deletemarkers": counted("count", usage.DeleteMarkers), "usage": counted("size", usage.Bytes),
 		"backend": object{"backendType": "Erasure", "onlineDisks": disks.online, "offlineDisks": disks.count - disks.online,
-			"totalSets": []int{1}, "totalDrivesPerSet": []int{disks.count}},
+			"standardSCParity": parity, "totalSets": []int{1}, "totalDrivesPerSet": []int{disks.count}},
 		"pools": object{"0": object{"0": set}}}, nil
 }
 
@@ -131,6 +131,7 @@ func showOnline(online bool) string {
 type diskTotals struct {
 	count, online         int
 	totalBytes, usedBytes int64
+	drives                []object
 }
 
 // add counts a mountpath with its share of its file system, and returns it as mc reads it.
@@ -145,8 +146,24 @@ func (t *diskTotals) add(d api.Mountpath, nodeOnline bool) object {
 		shown["state"] = "ok"
 		t.online++
 	}
+	t.drives = append(t.drives, shown)
 	t.count++
 	t.totalBytes += total
 	t.usedBytes += used
 	return shown
+}
+
+// showRoom makes mc show the room of the cluster, unless that is nil, and returns the parity. mc has no field for it, and
+// adds up the drives that are not parity. So each drive gets an equal part of the capacity and of the room.
+func (t *diskTotals) showRoom(room *api.Room) (parity int) {
+	if room == nil || room.Disks >= t.count {
+		return 0
+	}
+	data := int64(t.count - room.Disks)
+	for _, drive := range t.drives {
+		drive["totalspace"] = room.CapacityBytes / data
+		drive["availspace"] = room.Bytes / data
+		drive["usedspace"] = room.CapacityBytes/data - room.Bytes/data
+	}
+	return room.Disks
 }

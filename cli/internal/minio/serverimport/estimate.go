@@ -33,7 +33,7 @@ func (p *plan) estimate(took time.Duration) *Estimate {
 		return &Estimate{Seconds: (3 * listing).Seconds(), Bound: AtLeast}
 	}
 	e := &Estimate{Seconds: (listing + took + listing).Seconds(), Bound: About}
-	if p.oneCopy > p.meter.now.BytesTotal/10 {
+	if p.space.bytes > p.meter.now.BytesTotal/10 {
 		e.Bound = AtMost
 	}
 	return e

@@ -28,8 +28,7 @@ type plan struct {
 	users   UserReport
 	notes   notes
 
-	needed, free int64
-	oneCopy      int64 // needed without redundancy
+	space spaceNeed
 }
 
 func newPlan(ctx context.Context, c *api.Client, source *Inventory, o Options) (*plan, error) {
@@ -124,23 +123,8 @@ func (p *plan) readCluster(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	cluster, err := p.client.Cluster(ctx)
-	if err != nil {
-		return err
-	}
-	disks := 0
-	for _, n := range cluster.Nodes {
-		for _, m := range n.Mountpaths {
-			p.free += max(m.Free-m.Reserved, 0) / int64(max(m.Sharing, 1))
-			if m.Total > 0 {
-				disks++
-			}
-		}
-	}
-	if disks == 0 {
-		return ais.Errorf(ais.Unavailable, "no disk of the cluster reports its capacity")
-	}
-	return nil
+	p.space, err = newSpaceNeed(ctx, p.client)
+	return err
 }
 
 // planBucket decides what becomes of a bucket. local is nil if the cluster has none of its name.
@@ -160,14 +144,13 @@ func (p *plan) planBucket(ctx context.Context, from *Bucket, local *api.Bucket) 
 	b.want = translate(from, p.source.MinIO, p.config)
 	b.notes = b.want.notes
 	b.Settings = b.want.carried()
-	redundancy := p.config[control.BucketPolicy]
+	policy := "" // the default
 	if local != nil {
-		redundancy = local.Policy
+		policy = local.Policy
 		b.noteOwner(local)
 		b.copied = min(cmp.Or(local.Usage, &api.Usage{}).Bytes, b.Bytes)
 	}
-	p.oneCopy += b.Bytes - b.copied
-	p.needed += withRedundancy(b.Bytes-b.copied, redundancy)
+	p.space.add(b.Bytes-b.copied, policy)
 	p.meter.now.Bytes += b.copied
 	p.meter.now.BytesTotal += b.Bytes
 	return b, nil
@@ -215,14 +198,6 @@ func (b *bucketImport) noteOwner(local *api.Bucket) {
 	}
 }
 
-func withRedundancy(bytes int64, text string) int64 {
-	policy, _ := ais.ParsePolicy(control.NormalizePolicy(text)) // an unknown one counts as one copy
-	if policy.Data > 0 {
-		return bytes + bytes/int64(policy.Data)*int64(policy.Parity)
-	}
-	return bytes * int64(max(policy.Copies, 1))
-}
-
 // noteServer names what no import carries over.
 func (p *plan) noteServer() {
 	note := func(text string) { p.notes.add("server", p.Remote, "%s", text) }
@@ -230,7 +205,7 @@ func (p *plan) noteServer() {
 	if slices.ContainsFunc(p.source.Buckets, func(b Bucket) bool { return b.Markers > 0 }) {
 		note("delete markers get new version ids, and their old ids find nothing")
 	}
-	if p.needed > p.free {
+	if p.space.short() {
 		note("the cluster has less free space than the import needs")
 	}
 	if !p.source.MinIO {

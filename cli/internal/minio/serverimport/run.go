@@ -35,9 +35,12 @@ type Options struct {
 type Report struct {
 	Buckets []*BucketReport `json:"buckets"`
 	UserReport
-	// Needed is the disk space for what is not yet copied, with its redundancy. Free is what clients can still use.
+	// Needed is the disk space for what is not yet copied, with its redundancy. Free is the disk space that objects
+	// of the default policy can still fill. Both are 0, and Room is nil, while a target does not answer.
 	Needed int64 `json:"needed_bytes"`
 	Free   int64 `json:"free_bytes"`
+	// Room is that of the default policy, before and after the import.
+	Room *api.RoomChange `json:"room,omitempty"`
 	// Earlier names the buckets that an earlier run has made writable. This one has neither copied nor compared them.
 	Earlier []string `json:"earlier,omitempty"`
 	// Cutover is nil after a final run, and if no bucket waits for one.
@@ -89,8 +92,8 @@ func Run(ctx context.Context, c *api.Client, source *Inventory, o Options) (*Rep
 }
 
 func (p *plan) carryOut(ctx context.Context) error {
-	if !p.DryRun && !p.Partial && p.oneCopy > p.free {
-		return ais.Errorf(ais.Exhausted, "the import needs %d MiB, and the cluster has %d MiB free: add a disk or a node", p.oneCopy>>20, p.free>>20)
+	if err := p.space.check(); err != nil && !p.DryRun && !p.Partial {
+		return err
 	}
 	if err := insist(ctx, p.importUsers); err != nil {
 		return fmt.Errorf("import the users: %w", err)
@@ -135,7 +138,8 @@ func (p *plan) importUsers(ctx context.Context) error {
 }
 
 func (p *plan) report() *Report {
-	r := &Report{Buckets: []*BucketReport{}, UserReport: p.users, Needed: p.needed, Free: p.free, Earlier: p.earlier}
+	r := &Report{Buckets: []*BucketReport{}, UserReport: p.users, Earlier: p.earlier}
+	p.space.describe(r)
 	r.Notes = slices.Concat(p.source.Notes, p.notes, r.Notes)
 	for _, b := range p.buckets {
 		r.Buckets = append(r.Buckets, &b.BucketReport)

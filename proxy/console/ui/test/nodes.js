@@ -111,6 +111,10 @@ test("the page follows the death of another node, and then of its own, also over
   await see(page, "Your data is safe");
   await see(region(page, "Data safety"), "1 node or 1 disk");
   await see(region(page, "Throughput"), "requests per second");
+  const room = page.locator(".stat", { hasText: "Room for more" });
+  await see(room, /^[1-9][\d.,]* [MGT]iB$/);
+  await see(room, `in use, with the policy ${(await rest("GET", "/cluster")).space.room.policy}`);
+  await see(page.locator(".stat", { hasText: "Stored data" }), /^[1-9][\d.,]* [KMG]iB$/);
   const { samples, missing } = await rest("GET", "/cluster/performance/history");
   assert.deepEqual(missing, []);
   assert.ok(
@@ -124,6 +128,7 @@ test("the page follows the death of another node, and then of its own, also over
   process.kill(nodes[2].pid, "SIGKILL");
   await see(page, "Redundancy is reduced");
   await see(page, "2 of 3");
+  await see(room, "Unknown");
   const warning = region(page, "Warnings").locator(".notice", {
     hasText: `node 127.0.0.1:${nodes[2].ports.public} has been down since`,
   });

@@ -5,12 +5,13 @@ import { bytes, plural, sentence } from "../../lib/format";
 import { IconButton } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
 import { Badge, fullness, Meter } from "../../ui/Status";
+import { freeOn, usedOn } from "./capacity";
 import { DetachDisk, EnableDisk } from "./DiskActions";
 
 const slotsAndShards = (both: number, shards = 0) => `${plural(both - shards, "slot")} and ${plural(shards, "shard")}`;
 
 export function DiskRow({ node, disk }: { node: ClusterNode; disk: Disk }) {
-  const share = disk.total ? 1 - disk.free / disk.total : 0;
+  const share = disk.total ? 1 - freeOn(disk) / disk.total : 0;
   const damaged = disk.inspection?.objects?.map((object) => `${object.bucket}/${object.name}`).join(", ");
   return (
     <div class="disk" role="group" aria-label={`Disk ${disk.path}`}>
@@ -31,7 +32,7 @@ export function DiskRow({ node, disk }: { node: ClusterNode; disk: Disk }) {
       </div>
       <Meter label="Space in use" share={share} tone={fullness(share)} />
       <p class="muted small">
-        {bytes(disk.used)} stored · {bytes(disk.free)} free of {bytes(disk.total)}
+        {bytes(usedOn(disk))} stored · {bytes(freeOn(disk))} free of {bytes(disk.total)}
         {!!disk.leaving && ` · ${slotsAndShards(disk.leaving, disk.leaving_shards)} to move`}
         {!!disk.missed && ` · ${slotsAndShards(disk.missed, disk.missed_shards)} to restore`}
       </p>

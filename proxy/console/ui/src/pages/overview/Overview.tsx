@@ -1,19 +1,19 @@
 import { listDevices } from "../../api/devices";
 import { get, listBuckets, v1 } from "../../api/rest";
-import type { Bucket, Cluster, Device } from "../../api/types";
+import type { Bucket, Cluster } from "../../api/types";
 import { href } from "../../app/router";
 import { bytes, count, plural, sum } from "../../lib/format";
 import { useQuery } from "../../lib/query";
 import { Card, PageHeader, Stat } from "../../ui/Layout";
 import { SizeCell } from "../../ui/Saving";
 import { Loaded } from "../../ui/States";
-import { fullness, Meter } from "../../ui/Status";
 import { Table } from "../../ui/Table";
 import { Tolerance } from "../buckets/Tolerance";
-import { capacityOf } from "../nodes/capacity";
+import { usedOn } from "../nodes/capacity";
 import { isAlive, NodeState } from "../nodes/NodeState";
 import { Pools } from "./Pools";
 import { Safety } from "./Safety";
+import { Space } from "./Space";
 import { Traffic } from "./Traffic";
 import { Warnings } from "./Warnings";
 
@@ -35,7 +35,7 @@ export function Overview() {
               offline={offline}
             />
             <Warnings cluster={status} offline={offline} />
-            <Totals cluster={status} buckets={buckets.data} devices={devices} />
+            <Totals cluster={status} buckets={buckets.data} />
             <Pools cluster={status} />
             <Traffic />
             <div class="columns">
@@ -49,22 +49,12 @@ export function Overview() {
   );
 }
 
-function Totals({ cluster: { nodes }, buckets, devices }: { cluster: Cluster; buckets?: Bucket[]; devices: Device[] }) {
+function Totals({ cluster, buckets }: { cluster: Cluster; buckets?: Bucket[] }) {
+  const { nodes } = cluster;
   const disks = nodes.flatMap((node) => node.mountpaths);
-  const { total, free, used, share } = capacityOf(disks);
-  const silent = nodes.filter((node) => node.roles.includes("target") && node.mountpaths.length === 0).length;
   return (
     <div class="stats">
-      <Stat label="Free capacity" value={bytes(free)}>
-        <Meter label="Capacity in use" share={share} tone={fullness(share)} />
-        {Math.round(share * 100)}% of {bytes(total)} in use{silent > 0 && `, without ${plural(silent, "node")}`}
-      </Stat>
-      <Stat
-        label="Stored data"
-        value={buckets ? bytes(sum(buckets, (b) => b.usage?.bytes ?? 0) + sum(devices, (d) => d.used ?? 0)) : "–"}
-      >
-        {bytes(used)} on disk, with redundancy
-      </Stat>
+      <Space cluster={cluster} />
       <Stat label="Objects" value={buckets ? count(sum(buckets, (b) => b.usage?.objects ?? 0)) : "–"}>
         {buckets && `in ${plural(buckets.length, "bucket")}`}
       </Stat>
@@ -89,7 +79,7 @@ const NodeList = ({ cluster }: { cluster: Cluster }) => (
           title: "On disk",
           kind: "number",
           optional: true,
-          cell: (node) => (node.mountpaths.length ? bytes(capacityOf(node.mountpaths).used) : "–"),
+          cell: (node) => (node.mountpaths.length ? bytes(sum(node.mountpaths, usedOn)) : "–"),
         },
         { title: "State", cell: (node) => <NodeState node={node} /> },
       ]}

@@ -1,0 +1,163 @@
+package clusterspace
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"testing"
+
+	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/cmap/control"
+)
+
+// unit is the disk space that one TiB of a copy takes, with its overhead.
+const unit = 1 << 40 * 100 / 97
+
+// disk returns a mountpath that clients can fill with size units, of which they have used some.
+func disk(name string, size, used float64) api.Mountpath {
+	const reserve = 3 << 30
+	return api.Mountpath{ID: name, Path: "/" + name, Filesystem: name, State: api.StateEnabled, Sharing: 1, Reserved: reserve,
+		Total: int64(size*unit) + reserve, Free: int64((size-used)*unit) + reserve, Used: int64(used * unit)}
+}
+
+// cluster returns the survey of a target for each list of disks, and a bucket with a policy that is also the default.
+// Targets count from 1.
+func cluster(t *testing.T, policy string, targets ...[]api.Mountpath) *Survey {
+	t.Helper()
+	state := control.NewMemory(control.NewView())
+	propose := func(c control.Command) {
+		t.Helper()
+		if _, _, err := state.Propose(t.Context(), c); err != nil {
+			t.Fatal(err)
+		}
+	}
+	propose(control.ClusterInit{Cluster: 7, HashSeed: 8, CreatedUnix: 9})
+	disks := Disks{}
+	for i, mountpaths := range targets {
+		id := ais.NodeID(i + 1)
+		disks[id] = mountpaths
+		propose(control.NodeJoin{Node: cmap.Node{ID: id, Seat: ais.SeatID(id), Roles: ais.RoleProxy | ais.RoleTarget, Weight: 1, Epoch: 1,
+			Addresses: cmap.Addresses{Public: fmt.Sprint("host:1", i), Cluster: fmt.Sprint("host:2", i), Gossip: fmt.Sprint("host:3", i)},
+			Versions:  cmap.Versions{Format: 1, Wire: 1, Command: control.Level, Program: "v1"}}})
+	}
+	propose(control.ConfigSet{Values: map[string]string{"bucket.policy": policy}})
+	propose(control.BucketCreate{Bucket: ais.Bucket{Name: "photos", Policy: policy}})
+	return Of(state.View(), disks)
+}
+
+func node(disks ...api.Mountpath) []api.Mountpath { return disks }
+
+// holding returns the outlook if the bucket has so many TiB.
+func holding(s *Survey, tib float64) *Outlook {
+	return s.Outlook(Usage{s.view.Buckets()[0]: {Bytes: int64(tib * (1 << 40))}})
+}
+
+func wantTiB(t *testing.T, what string, got int64, want float64) {
+	t.Helper()
+	if tib := float64(got) / (1 << 40); math.Abs(tib-want) > want/100 {
+		t.Errorf("%s is %.3f TiB, want %v", what, tib, want)
+	}
+}
+
+func TestASmallNodeIsTheLimit(t *testing.T) {
+	for used, nearlyFull := range map[float64]bool{0: false, 0.8: false, 0.9: true, 1: true} {
+		r := cluster(t, "copies=3", node(disk("a", 4, used)), node(disk("b", 1, used)), node(disk("c", 4, used))).Space().Room
+		wantTiB(t, "the room", r.Bytes, 1-used)
+		wantTiB(t, "the capacity", r.CapacityBytes, 1)
+		if r.Limit == nil || r.Limit.Node != ais.NodeID(2).String() || r.NearlyFull != nearlyFull || r.Nodes != 2 || r.Disks != 2 {
+			t.Errorf("with %v used: got %+v, limited by %+v", used, r, r.Limit)
+		}
+	}
+}
+
+func TestSpaceThatReturnsCountsAsFree(t *testing.T) {
+	d := disk("a", 10, 9.5)
+	d.WaitingBytes = 5 * unit
+	d.GarbageBytes = 2 * unit
+	space := cluster(t, "copies=1", node(d)).Space()
+	wantTiB(t, "the room", space.Room.Bytes, 0.5+5+2-9.5/garbageKept)
+	if space.Room.NearlyFull || space.UsedBytes != d.Used-d.WaitingBytes || space.BackupBytes != d.WaitingBytes || space.VacuumBytes != d.GarbageBytes {
+		t.Errorf("got %+v", space)
+	}
+}
+
+func TestADiskThatOthersHaveFilledIsNearlyFull(t *testing.T) {
+	d := disk("a", 1, 0)
+	for free, want := range map[int64]bool{10 << 20: true, 10 << 30: false} {
+		d.Free = d.Reserved + free
+		if r := cluster(t, "copies=1", node(d)).Space().Room; r.NearlyFull != want {
+			t.Errorf("got %+v, want nearly full: %t", r, want)
+		}
+	}
+}
+
+func TestNodesOfOneHostDivideAFilesystem(t *testing.T) {
+	shared := node(disk("a", 3, 0))
+	wantTiB(t, "the room", cluster(t, "copies=3", shared, shared, shared).Space().Room.Bytes, 1)
+}
+
+func TestNoFigureWithoutAllDisks(t *testing.T) {
+	late := api.Mountpath{ID: "b", State: api.StateEnabled}
+	for _, second := range [][]api.Mountpath{nil, node(disk("c", 1, 0), late)} {
+		s := cluster(t, "copies=2", node(disk("a", 1, 0)), second)
+		if space := s.Space(); space.Room != nil || len(space.Silent) != 1 || s.Suitable() != nil || holding(s, 0).Without(1) != nil {
+			t.Errorf("got %+v", space)
+		}
+	}
+}
+
+func TestPoliciesThatSuitThreeNodes(t *testing.T) {
+	two := func(name string) []api.Mountpath { return node(disk(name+"1", 3, 1.5), disk(name+"2", 3, 1.5)) }
+	s := cluster(t, "copies=3", two("a"), two("b"), two("c"))
+	var got []string
+	for _, r := range s.Suitable() {
+		tib := func(bytes int64) float64 { return float64(bytes) / (1 << 40) }
+		got = append(got, fmt.Sprintf("%s %d %d %.1f %.1f", r.Policy, r.Nodes, r.Disks, tib(r.Bytes), tib(*holding(s, 3).Converted(r.Policy))))
+	}
+	for _, want := range []string{"copies=3 2 2 3.0 3.0", "copies=2 1 1 4.5 6.0", "copies=1 0 0 9.0 15.0", "ec=4+2 1 2 6.0 9.0", "ec=2+1 1 1 6.0 9.0"} {
+		if !slices.Contains(got, want) {
+			t.Errorf("got %q, want %q among them", got, want)
+		}
+	}
+}
+
+func TestRoomAfterAnAttach(t *testing.T) {
+	for name, c := range map[string]struct {
+		used, added, after float64
+		overfills          bool
+	}{
+		"too small for the second copies": {2, 1.5, 0, true},
+		"small, but enough":               {2, 3, 1, false},
+		"as large":                        {2, 4, 2, false},
+		"as large, and it was full":       {4, 4, 0, false},
+	} {
+		first := disk("a", 4, c.used)
+		change := holding(cluster(t, "copies=3", node(first)), c.used).WithDisks(1, node(first, disk("b", c.added, 0)))
+		wantTiB(t, name+": the room before", change.BeforeBytes, 4-c.used)
+		wantTiB(t, name+": the room after", change.AfterBytes>>20<<20, c.after)
+		if change.Overfills != c.overfills || change.BeforeAs != "copies=1" || change.AfterAs != "copies=2" {
+			t.Errorf("%s: got %+v", name, change)
+		}
+	}
+}
+
+// A full cluster gains nothing until each of its three nodes has grown, so the first disk must not be refused.
+func TestAFullClusterMayGrowNodeByNode(t *testing.T) {
+	a := disk("a", 1, 1)
+	s := cluster(t, "copies=3", node(a), node(disk("b", 1, 1)), node(disk("c", 1, 1)))
+	if change := holding(s, 1).WithDisks(1, node(a, disk("d", 0.1, 0))); change.Overfills {
+		t.Errorf("got %+v", change)
+	}
+}
+
+func TestRoomAfterADecommissionOrAnotherPolicy(t *testing.T) {
+	s := cluster(t, "copies=2", node(disk("a", 4, 1)), node(disk("b", 4, 1)), node(disk("c", 4, 1)), node(disk("d", 4, 1)))
+	for _, tib := range []float64{2, 1} { // tiny objects take more than their size suggests
+		o := holding(s, tib)
+		wantTiB(t, "the room before", o.Without(4).BeforeBytes, 6)
+		wantTiB(t, "the room without a node", o.Without(4).AfterBytes, 4)
+		wantTiB(t, "the room with 3+1", o.WithPolicy(s.view.Buckets()[0], "ec=3+1").AfterBytes, 10)
+	}
+}
