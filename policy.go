@@ -11,11 +11,16 @@ const (
 	ShardsMax = 32
 )
 
+// PolicyAuto is the policy that survives what copies=3 does, in the least space that the cluster's hardware allows.
+const PolicyAuto = "auto"
+
 // Policy says how a bucket's objects are protected: whole copies, or data and parity shards.
 type Policy struct {
 	Copies int // whole copies; of an "ec" policy those of hot data, Parity + 1 unless it says otherwise
 	Data   int // k, 0 without erasure coding
 	Parity int // m
+	// Auto marks PolicyAuto. ParsePolicy gives it three copies, and only the control state knows its code.
+	Auto bool
 }
 
 // WriteMinimum returns on how many disks a write must be before it is acknowledged, if the bucket has so many copies.
@@ -27,10 +32,13 @@ func (b *Bucket) WriteMinimum(copies int) int {
 	return min(copies, max(2, copies-1))
 }
 
-// ParsePolicy reads "copies=2", "ec=4+2", or "ec=4+2,copies=2".
+// ParsePolicy reads "auto", "copies=2", "ec=4+2", or "ec=4+2,copies=2".
 func ParsePolicy(s string) (Policy, error) {
 	bad := func(why string) (Policy, error) {
 		return Policy{}, Errorf(Invalid, "policy %q: %s", s, why)
+	}
+	if s == PolicyAuto {
+		return Policy{Copies: 3, Auto: true}, nil
 	}
 	main, hot, said := strings.Cut(s, ",copies=")
 	kind, value, _ := strings.Cut(main, "=")
@@ -59,7 +67,7 @@ func ParsePolicy(s string) (Policy, error) {
 		}
 		return p, nil
 	}
-	return bad("want copies=N or ec=K+M")
+	return bad("want auto, copies=N or ec=K+M")
 }
 
 // smallNumber reads one or two decimal digits without a leading zero, so that every policy has one spelling.
@@ -79,11 +87,19 @@ func smallNumber(s string) (n int, ok bool) {
 // IsZero reports whether the policy is not set, which means the cluster's default.
 func (p Policy) IsZero() bool { return p == Policy{} }
 
+// Explicit returns the policy that names what this one means now.
+func (p Policy) Explicit() Policy {
+	p.Auto = false
+	return p
+}
+
 // String is the spelling that ParsePolicy reads; "" for the zero value.
 func (p Policy) String() string {
 	switch {
 	case p.IsZero():
 		return ""
+	case p.Auto:
+		return PolicyAuto
 	case p.Data > 0:
 		s := "ec=" + strconv.Itoa(p.Data) + "+" + strconv.Itoa(p.Parity)
 		if p.Copies != p.Parity+1 {

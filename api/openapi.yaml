@@ -2824,6 +2824,7 @@ components:
         imported: {type: string, description: The source of an import that has ended.}
         etag: {type: string, description: For `If-Match`.}
         replicate: {type: string, description: "The destination of the bucket's replication, as `REMOTE/BUCKET[/PREFIX]`. Absent if there is none."}
+        auto_policy: {type: string, description: "What the policy `auto` means now, such as `ec=4+2`. Absent for other policies."}
         converting: {type: boolean, description: Stored objects are still being converted to a changed policy.}
         tolerance: {$ref: "#/components/schemas/Tolerance"}
         quota_bytes: {type: integer, format: int64, description: The limit on all versions and open uploads. Absent if there is none.}
@@ -3128,7 +3129,7 @@ components:
       required: [name]
       properties:
         name: {type: string, description: 3 to 63 characters of a-z 0-9 - and .}
-        policy: {type: string, description: "`copies=N`, `ec=K+M`, or `ec=K+M,copies=N` where new objects have more than M+1 copies; empty is the cluster's default."}
+        policy: {type: string, description: "`auto`, `copies=N`, `ec=K+M`, or `ec=K+M,copies=N` where new objects have more than M+1 copies; empty is the cluster's default."}
         min_copies: {type: integer, minimum: 0, maximum: 16}
         undo: {type: string, description: "How long to keep what is overwritten or deleted, such as `7d`."}
         compression: {type: string, enum: [zstd, "off"], description: "The default is `bucket.compression`."}
@@ -3201,7 +3202,7 @@ components:
       additionalProperties: false
       properties:
         name: {type: string, description: The new name of the bucket. No data is moved.}
-        policy: {type: string, description: "`copies=N`, `ec=K+M`, or `ec=K+M,copies=N` where new objects have more than M+1 copies; empty goes back to the cluster's default."}
+        policy: {type: string, description: "`auto`, `copies=N`, `ec=K+M`, or `ec=K+M,copies=N` where new objects have more than M+1 copies; empty goes back to the cluster's default."}
         min_copies: {type: integer, minimum: 0, maximum: 16}
         versioning: {type: string, enum: [enabled, suspended], description: The server also accepts other letter case and `true` for `enabled`.}
         object_lock: {type: string, description: "`enabled`, or a mode and a period, such as `governance 30 days` or `compliance 2 years`. Requires versioning. Object Lock cannot be turned off again."}
@@ -3344,6 +3345,7 @@ components:
         upgrade: {$ref: "#/components/schemas/Upgrade"}
         space: {$ref: "#/components/schemas/Space"}
         pools: {type: array, items: {$ref: "#/components/schemas/Pool"}, description: Absent in a cluster without capacity disks.}
+        auto_policy: {type: string, description: "What the policy `auto` means on the cluster's nodes and disks, such as `ec=4+2`."}
         plain_data: {type: boolean, description: "True while `cluster.encrypt_data` is false, so that object data travels between nodes outside TLS; absent otherwise."}
         nodes: {type: array, items: {$ref: "#/components/schemas/Node"}}
         notes: {type: array, items: {type: string}, description: "The notes of `health`, each with its steps in one line."}
@@ -3802,6 +3804,7 @@ components:
         missing_shards: {type: integer, format: int64}
         blocked_shards: {type: integer, format: int64, description: The missing shards for which no disk has room.}
         moving_shards: {type: integer, format: int64}
+        waiting_removals: {type: integer, format: int64, description: "Nodes and disks that leave once the coded sets of the policy `auto` are narrowed."}
         bytes: {type: integer, format: int64}
         bytes_per_second: {type: integer, format: int64, description: The rate at which the bytes have fallen in the last five minutes. Absent if they have not.}
         remaining_seconds: {type: integer, format: int64, description: The time that the bytes take at that rate.}

@@ -54,7 +54,7 @@ func newBucketCreate(s Surroundings, g *globals) *cobra.Command {
 			return nil
 		}),
 	}
-	c.Flags().StringVar(&create.Policy, "policy", "", "redundancy policy: copies=N or ec=K+M (default: the cluster's bucket.policy)")
+	c.Flags().StringVar(&create.Policy, "policy", "", "redundancy policy: auto, copies=N or ec=K+M (default: the cluster's bucket.policy)")
 	c.Flags().IntVar(&create.MinCopies, "min-copies", 0, "disks that a write needs (default: all copies but one, and at least 2)")
 	c.Flags().StringVar(&create.Undo, "undo", "", "keep what is overwritten or deleted for this long, such as 7d")
 	c.Flags().StringVar(&create.Compression, "compression", "", "zstd or off (default: the cluster's bucket.compression)")
@@ -119,7 +119,7 @@ func newBucketProps(s Surroundings, g *globals) *cobra.Command {
 
   name           the name of the bucket
   owner          the name of the user who owns it, and then has full access without a policy
-  policy         copies=N or ec=K+M; empty selects the cluster's default
+  policy         auto, copies=N or ec=K+M; empty selects the cluster's default
   min_copies     disks that a write needs
   versioning     enabled or suspended
   undo           how long to keep what is overwritten or deleted, such as 7d, or off; it enables versioning
@@ -288,6 +288,9 @@ func printBucket(s Surroundings, g *globals, b *api.Bucket) error {
 	}
 	t.add("public", publicCell(b))
 	t.add("policy", b.Policy)
+	if b.AutoPolicy != "" {
+		t.add("auto_policy", b.AutoPolicy)
+	}
 	t.add("min_copies", strconv.Itoa(b.MinCopies))
 	t.add("versioning", b.Versioning)
 	t.add("object_lock", orDash(b.ObjectLock))

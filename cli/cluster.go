@@ -101,10 +101,12 @@ func newDecommission(s Surroundings, g *globals) *cobra.Command {
 	c := nodeVerb(s, g, "decommission", "Drain and remove a node",
 		`Move a node's data to the other targets, and then remove the node from the cluster map. Use
 'ais wait rebalance' to wait for the move. Until the node is removed, 'ais cluster maintenance stop' cancels
-the decommission.
+the decommission. If the policy auto needs a narrower code without the node, the node stays in service until
+the coded sets are rewritten.
 
-Without --force, the command is refused if a bucket would have more replicas than there are targets (copies=3
-may shrink to two), if a bucket would survive no node failure, or if the data does not fit on the remaining targets.`, api.Decommission, decommissioned)
+Without --force, the command is refused if a bucket would have more replicas than there are targets (auto and
+copies=3 may shrink to two), if a bucket would survive no node failure, or if the data does not fit on the
+remaining targets.`, api.Decommission, decommissioned)
 	do := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if !dry && !force {
@@ -132,7 +134,7 @@ may shrink to two), if a bucket would survive no node failure, or if the data do
 		return printPlan(s, g, p)
 	}
 	c.Flags().BoolVar(&dry, "dry-run", false, "show what would move and the remaining failure tolerance, and change nothing")
-	c.Flags().BoolVar(&force, "force", false, "skip the redundancy and capacity checks")
+	c.Flags().BoolVar(&force, "force", false, "skip the redundancy and capacity checks; if the node already waits for narrower coded sets, end that wait")
 	return c
 }
 

@@ -27,6 +27,9 @@ func describeRepair(g *globals, r *api.Repair) []string {
 	if r.BytesPerSecond > 0 {
 		text += fmt.Sprintf(", %s/s, about %s", g.units.size(r.BytesPerSecond), time.Duration(r.RemainingSeconds)*time.Second)
 	}
+	if r.WaitingRemovals > 0 {
+		text += "; coded sets are narrowed for " + plural.Of(r.WaitingRemovals, "removal")
+	}
 	if r.BlockedShards > 0 {
 		text += "; no disk has room for " + plural.Of(r.BlockedShards, "shard")
 	}
@@ -68,10 +71,10 @@ func (n *waitNotices) print(s Surroundings, text string) {
 	}
 }
 
-// shardsInPlace reports whether all live targets have answered, and no shard is left to move, or to rebuild where
-// there is room. Without a survey, r is nil.
+// shardsInPlace reports whether all live targets have answered, and no shard is left to move, to narrow for a
+// removal, or to rebuild where there is room. Without a survey, r is nil.
 func shardsInPlace(r *api.Repair) bool {
-	return r == nil || len(r.Silent) == 0 && r.MovingShards == 0 && r.MissingShards == r.BlockedShards
+	return r == nil || len(r.Silent) == 0 && r.MovingShards+r.WaitingRemovals == 0 && r.MissingShards == r.BlockedShards
 }
 
 // waitRebalance waits until the replicas are in sync and the shards in place, also on nodes that are starting.

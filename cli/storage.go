@@ -27,6 +27,9 @@ refused if the stored objects would then no longer fit.`),
 the disk until it is empty, and 'ais wait resilver' waits for that. The command is refused if a bucket would
 then survive no disk failure.
 
+If the policy auto needs a narrower code without the disk, the disk stays enabled until the coded sets are
+rewritten. The command is refused if they would not fit. Until then, enabling the disk cancels its removal.
+
 The data of a failed disk is restored from other replicas automatically. Detach the failed disk to remove it
 from the node's list.`),
 		mountpathVerb(s, g, api.DisableMountpath, "Drain a disk and take it out of service", `Move all data to other disks, and then take the disk out of service until it is enabled again.`),

@@ -54,6 +54,7 @@ func (h *share) step(ctx context.Context, s *Service, t *target.Target) {
 		}
 	}
 	s.Weigher.announce(ctx)
+	s.reportDisks(ctx)
 }
 
 // afterCommand has the map show the effect of an operator's command before that returns.
@@ -65,6 +66,7 @@ func (h *share) afterCommand(ctx context.Context, s *Service, t *target.Target, 
 	if weigh && !h.reduced {
 		h.tell(ctx, s, s.Disks.InService(defaultReserve))
 	}
+	s.reportDisks(ctx)
 }
 
 // begin takes up what an earlier process has left.

@@ -55,9 +55,10 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 
 		control.ConsoleSandbox: when("false", func() bool { return !strings.HasPrefix(n.s3("GET /").header.Get("Content-Security-Policy"), "sandbox") }),
 
-		control.ECArrivalSize: {test: "test/integration/arrival_test.go:TestCodingOnArrival"},
-		control.ECIdle:        when("7m", func() bool { return n.packRequest().Idle == 7*time.Minute }),
-		control.ECSetSize:     when("7MiB", func() bool { return n.packRequest().Size == 7<<20 }),
+		control.ECArrivalSize:  {test: "test/integration/arrival_test.go:TestCodingOnArrival"},
+		control.ECIdle:         when("7m", func() bool { return n.packRequest().Idle == 7*time.Minute }),
+		control.ECRewriteAfter: {test: "cmap/autocode/next_test.go:TestWideSetsAreHeldUntilTheHardwareIsSteady"},
+		control.ECSetSize:      when("7MiB", func() bool { return n.packRequest().Size == 7<<20 }),
 
 		control.RemoteReadOnly: {test: "ais/node/restored_test.go:TestACopyChangesNoRemoteUntilResumed"},
 

@@ -51,6 +51,7 @@ func (n *node) open(g *group) error {
 		Local: func() error { return n.local.Ready("", "", true) }, Reachable: func() bool { return len(n.journals.Journals()) > 0 }})
 	g.start("progress of repairs", leavePhase, n.redundancy.Run)
 	g.start("end of decommissions", leavePhase, n.redundancy.Release)
+	g.start("policy auto", leavePhase, n.autoPolicy().Run)
 	if t != nil {
 		g.start("departure", leavePhase, func(ctx context.Context) error { return n.standing.WatchDeparture(ctx, n.redundancy.Dispensable) })
 	}

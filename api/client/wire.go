@@ -17,6 +17,8 @@ type Bucket struct {
 	ObjectLock string    `json:"object_lock,omitempty"` // "enabled", "governance 30 days"; "": versions cannot be locked
 	Region     string    `json:"region,omitempty"`
 	Feed       bool      `json:"feed,omitempty"` // the change feed is on
+	// AutoPolicy is what the policy "auto" means now, such as "ec=4+2". It is empty for other policies.
+	AutoPolicy string `json:"auto_policy,omitempty"`
 	// Converting is set until stored objects follow a changed policy. Tolerance is set when buckets are read or listed.
 	Converting bool       `json:"converting,omitempty"`
 	Tolerance  *Tolerance `json:"tolerance,omitempty"`
@@ -73,7 +75,7 @@ type CacheFigures struct {
 // BucketCreate asks for a new bucket.
 type BucketCreate struct {
 	Name      string `json:"name"`
-	Policy    string `json:"policy,omitempty"` // "copies=2", "ec=4+2"; "": the cluster's default
+	Policy    string `json:"policy,omitempty"` // "auto", "copies=2", "ec=4+2"; "": the cluster's default
 	MinCopies int    `json:"min_copies,omitempty"`
 	Undo      string `json:"undo,omitempty"` // as Bucket has it
 	// Compression is "zstd" or "off", or "" for the cluster's default.
@@ -165,6 +167,8 @@ type Cluster struct {
 	Repair *Repair `json:"repair,omitempty"`
 	// Space lacks its lists, which Client.Space has.
 	Space *Space `json:"space,omitempty"`
+	// AutoPolicy is what the policy "auto" means on the cluster's nodes and disks, such as "ec=4+2".
+	AutoPolicy string `json:"auto_policy,omitempty"`
 	// Pools is absent in a cluster without capacity disks.
 	Pools   []Pool   `json:"pools,omitempty"`
 	Upgrade *Upgrade `json:"upgrade,omitempty"`

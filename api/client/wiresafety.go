@@ -34,6 +34,9 @@ type Repair struct {
 	MovingShards  int64 `json:"moving_shards"`
 	Bytes         int64 `json:"bytes"`
 
+	// WaitingRemovals counts the nodes and disks that leave once the coded sets of the policy auto are narrowed.
+	WaitingRemovals int64 `json:"waiting_removals,omitempty"`
+
 	// Both are absent until the bytes have been seen to fall.
 	BytesPerSecond   int64 `json:"bytes_per_second,omitempty"`
 	RemainingSeconds int64 `json:"remaining_seconds,omitempty"`

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/notify"
 )
 
 // Emptiness finds out whether a bucket holds anything.
@@ -75,7 +76,11 @@ func (v *View) VisibleBuckets() []*ais.Bucket {
 // NewBucket returns the command that creates b. Without a policy or a compression, b gets the cluster's default of this
 // moment. ais.CompressionOff declines the latter.
 func NewBucket(v *View, b ais.Bucket) BucketCreate {
-	b.Policy = FullPolicy(cmp.Or(b.Policy, v.Config().Get(BucketPolicy).String()))
+	standard := v.DefaultPolicy()
+	if b.Name == notify.Bucket { // events are small, and are deleted soon
+		standard = withoutAuto(standard)
+	}
+	b.Policy = FullPolicy(cmp.Or(b.Policy, standard))
 	if b.Compression == "" && v.Config().Get(BucketCompression).Text() == ais.CompressionZstd {
 		b.Compression = ais.CompressionZstd
 	}

@@ -196,6 +196,7 @@ func (v *View) moved(m *cmap.Map, err error) (Result, error) {
 		return Result{}, err
 	}
 	v.nodes = m
+	v.dropHardware()
 	return Result{}, nil
 }
 

@@ -127,6 +127,7 @@ func TestCommandGolden(t *testing.T) {
 		NoticeAdd{"ops", 2, []string{"w"}, "b"}, NoticeSent{2},
 		ArchiveRenew{"w"},
 		ImportNote{"old", map[string]string{"user ann": "1 2"}},
+		NodeDisks{0xa1, []Disk{{1, true, 900}}}, DeparturePlan{Departure{0xa1, 1}, true}, AutoSet{Auto{2, 4, true, 7, true, 5}},
 		BucketWritten{2, 5}, BucketCreate{ais.Bucket{Name: "logs", Compression: "zstd"}},
 		BucketUpdate{Bucket: ais.Bucket{ID: 3, Name: "logs", ExpectWriteSeconds: 60, WrittenUnix: 5}},
 		SignOnSwitch{"p:n", true}, SignOnDelete{"p:n"}, KeyPut{Key{AccessKey: "k", Parent: "j", Login: "login/A", Superseded: true}},

@@ -91,6 +91,9 @@ var knownKinds = [...]kindRow{
 	{KindNoticeSent, 1, false, decodeAs[NoticeSent]},
 	{KindArchiveRenew, 1, false, decodeAs[ArchiveRenew]},
 	{KindImportNote, 1, false, decodeAs[ImportNote]},
+	{KindNodeDisks, 1, false, decodeAs[NodeDisks]},
+	{KindDeparturePlan, 1, false, decodeAs[DeparturePlan]},
+	{KindAutoSet, 1, false, decodeAs[AutoSet]},
 }
 
 func findKind(kind Kind) (kindRow, bool) {

@@ -27,6 +27,7 @@ const (
 type usage struct {
 	buckets, identities, jobs int
 	copies                    copyCounts
+	codes                     codeCounts
 }
 
 // usageAfter returns the usage of next, a state derived from v.
@@ -35,6 +36,7 @@ func (v *View) usageAfter(next *View) usage {
 	for b, n := range changes(v.byID, next.byID) {
 		u.buckets += n * encodedSize(b)
 		u.copies[copiesOf(b.Policy)] += n
+		u.codes.add(b.Policy, n)
 	}
 	u.identities += growth(v.users, next.users) + growth(v.groups, next.groups) + growth(v.policies, next.policies) + growth(v.keys, next.keys)
 	u.jobs += growth(v.xactions, next.xactions)

@@ -99,7 +99,7 @@ func (c BucketCreate) checkLevel(v *View) error { return checkBucketLevel(v, &c.
 func (c BucketUpdate) checkLevel(v *View) error { return checkBucketLevel(v, &c.Bucket) }
 
 func checkBucketLevel(v *View, b *ais.Bucket) error {
-	return cmp.Or(checkAccessLevel(v, b), checkCompressionLevel(v, b))
+	return cmp.Or(checkAccessLevel(v, b), checkCompressionLevel(v, b), checkPolicyLevel(v, b.Policy))
 }
 
 // checkAccessLevel refuses the access settings that release 0.7.0 does not know. It could not read such a policy, and

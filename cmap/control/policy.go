@@ -22,11 +22,17 @@ func (v *View) Copies(b *ais.Bucket) int {
 	return copiesOf(b.Policy)
 }
 
-// Policy is how a bucket's objects are protected.
+// PolicyOfNew is the Policy of a bucket that has the default.
+func (v *View) PolicyOfNew() ais.Policy { return v.Policy(&ais.Bucket{Policy: v.DefaultPolicy()}) }
+
+// Policy is how a bucket's objects are protected. For the policy auto, it has the code of new sets.
 func (v *View) Policy(b *ais.Bucket) ais.Policy {
 	p, err := ais.ParsePolicy(b.Policy)
 	if err != nil {
 		return ais.Policy{Copies: copiesUnsaid}
+	}
+	if p.Auto {
+		return v.auto.Policy()
 	}
 	return p
 }
@@ -70,7 +76,7 @@ func CheckState(v *View, c Command) error {
 	if !ok {
 		return nil // the state will say so
 	}
-	if err := CheckBackend(&update.Bucket); err != nil {
+	if err := cmp.Or(CheckBackend(&update.Bucket), v.checkAutoIsChosen(old, &update.Bucket)); err != nil {
 		return err
 	}
 	if _, locks := old.ObjectLock(); locks {

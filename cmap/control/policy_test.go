@@ -61,7 +61,7 @@ func TestCopies(t *testing.T) {
 // Entries of every release name the policy, or mean two copies. So no default takes part in applying them.
 func TestDefaultPolicyReachesOnlyNewProposals(t *testing.T) {
 	v := scripted(t, 1)
-	if got := v.Config().Get(BucketPolicy).Policy(); got != (ais.Policy{Copies: CopiesDefault}) || CopiesDefault != 3 {
+	if got := v.PolicyOfNew(); got.Explicit() != (ais.Policy{Copies: CopiesDefault}) || CopiesDefault != 3 {
 		t.Errorf("the default policy is %s, want copies=3", got)
 	}
 	v = walk(t, v, []step{{BucketCreate{Bucket: ais.Bucket{Name: "unsaid"}}, 0, ""}})

@@ -64,6 +64,12 @@ func drawCommand(t *rapid.T, v *View) Command {
 		return ImportNote{Remote: name(), Entries: map[string]string{name(): name()}}
 	case KindArchiveRenew:
 		return ArchiveRenew{Writer: name()}
+	case KindNodeDisks:
+		return NodeDisks{ID: nodeID(), Disks: []Disk{{ID: ais.MountpathID(small("disk") + 1), SizeMiB: 1}}}
+	case KindDeparturePlan:
+		return DeparturePlan{Departure{Node: nodeID(), Disk: ais.MountpathID(small("disk"))}, rapid.Bool().Draw(t, "cancel")}
+	case KindAutoSet:
+		return AutoSet{Auto{Data: 2, Widest: 4, Shape: 1}}
 	case KindNoticeSent:
 		return NoticeSent{Number: small("notice")}
 	case KindBucketCut:

@@ -33,6 +33,7 @@ const (
 	ConsoleSandbox          Name = "console.sandbox"
 	ECArrivalSize           Name = "ec.arrival_size"
 	ECIdle                  Name = "ec.idle"
+	ECRewriteAfter          Name = "ec.rewrite_after"
 	ECSetSize               Name = "ec.set_size"
 	FeedRetention           Name = "feed.retention"
 	JobsBandwidth           Name = "jobs.bandwidth"
@@ -142,7 +143,7 @@ var settings = [...]Setting{
 	{Name: BucketIgnoreACLs, Type: TypeBool, Default: "false", Scope: ScopeCluster,
 		Help: "Give each new bucket acls=ignored, so that an ACL such as public-read is accepted and has no effect, as in MinIO."},
 	{Name: BucketPolicy, Type: TypePolicy, Default: "copies=3", Scope: ScopeCluster,
-		Help: "Redundancy policy of buckets that are created without one: copies=N or ec=K+M. A smaller cluster stores the copies that it has disks for, and adds the rest as it grows."},
+		Help: "Redundancy policy of buckets that are created without one: auto, copies=N or ec=K+M. auto survives what copies=3 does, in the least space. A smaller cluster stores the copies that it has disks for, and adds the rest as it grows."},
 	{Name: BucketQuotaBytes, Type: TypeSize, Default: "0", Scope: ScopeCluster,
 		Help: "Quota on the bytes of each new bucket; 0 means no limit. Existing buckets keep their quotas."},
 	{Name: BucketQuotaObjects, Type: TypeInt, Default: "0", Scope: ScopeCluster, min: "0",
@@ -165,6 +166,8 @@ var settings = [...]Setting{
 		Help: "Objects and parts of at least this size are erasure-coded as they arrive. Smaller ones are replicated first. 0 replicates all of them first."},
 	{Name: ECIdle, Type: TypeDuration, Default: "1h", Scope: ScopeNode, min: "1s", max: "8760h",
 		Help: "How long a full volume must be unchanged before its objects in erasure-coded buckets are encoded."},
+	{Name: ECRewriteAfter, Type: TypeDuration, Default: "10m", Scope: ScopeCluster, max: "8760h",
+		Help: "How long no node, disk or zone must have been added or removed before the policy auto rewrites the coded sets that such a change has left weaker than three copies."},
 	{Name: ECSetSize, Type: TypeSize, Default: "1GiB", Scope: ScopeNode, min: "1MiB", max: "64GiB",
 		Help: "Maximum amount of object data in one erasure-coded set."},
 	{Name: FeedRetention, Type: TypeDuration, Default: "168h", Scope: ScopeCluster, min: "1s", max: "8760h",

@@ -51,6 +51,10 @@ type snapshot struct {
 
 	ImportLedgers map[string]map[string]string `json:"import_ledgers,omitempty"`
 
+	Disks      []NodeDisks `json:"disks,omitempty"` // by node
+	Departures []Departure `json:"departures,omitempty"`
+	Auto       Auto        `json:"auto,omitzero"`
+
 	KeptQuotas []QuotaKeep `json:"kept_quotas,omitempty"` // oldest first
 
 	Replications map[ais.BucketID]*Replication `json:"replications,omitempty"`
@@ -105,6 +109,10 @@ func EncodeSnapshot(v *View) ([]byte, error) {
 
 		ArchiveTokens: v.archiveTokens,
 		ImportLedgers: v.importLedgers,
+
+		Disks:      v.disks,
+		Departures: v.departures,
+		Auto:       v.auto,
 
 		Devices:   v.devices,
 		Endpoints: v.endpoints,
@@ -178,7 +186,7 @@ func (s *snapshot) view() (*View, error) {
 
 		next: s.nextState,
 	}
-	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.remoteList, s.identities, s.signOnUsers, s.siteList, s.replicationList, s.receiptList, s.blockDevices, s.register, s.proposals} {
+	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.remoteList, s.identities, s.signOnUsers, s.siteList, s.replicationList, s.receiptList, s.blockDevices, s.hardware, s.register, s.proposals} {
 		if err := fill(v); err != nil {
 			return nil, err
 		}

@@ -28,7 +28,7 @@ func CheckSpared(v *View, id ais.NodeID, loads []Load) error {
 		at := slices.IndexFunc(loads, func(l Load) bool { return l.Node == other.ID })
 		switch {
 		case other.ID != id:
-			if other.State != cmap.Alive {
+			if other.State != cmap.Alive || v.Departs(Departure{Node: other.ID}) {
 				continue
 			}
 			left++
@@ -44,7 +44,7 @@ func CheckSpared(v *View, id ais.NodeID, loads []Load) error {
 	for _, b := range v.byName {
 		copies := v.Copies(b)
 		needed := copies
-		if v.Policy(b) == (ais.Policy{Copies: CopiesDefault}) { // it suits a smaller cluster too
+		if SuitsAnySize(b) {
 			needed = max(2, b.WriteMinimum(CopiesDefault))
 		}
 		if needed > left {
@@ -55,4 +55,9 @@ func CheckSpared(v *View, id ais.NodeID, loads []Load) error {
 		return ais.Errorf(ais.Precondition, "node %s holds %d bytes, but the other targets have room for only %d: add capacity first", id, used, room)
 	}
 	return nil
+}
+
+// SuitsAnySize reports whether a bucket has auto or the default number of copies, which also suit a small cluster.
+func SuitsAnySize(b *ais.Bucket) bool {
+	return withoutAuto(b.Policy) == ais.Policy{Copies: CopiesDefault}.String()
 }

@@ -19,7 +19,7 @@ const (
 	TypeDuration                 // 90s, 2m, 1h30m
 	TypeSize                     // bytes: 4096, 64MiB, 10GB
 	TypePercent                  // 95%
-	TypePolicy                   // copies=2, ec=4+2
+	TypePolicy                   // auto, copies=2, ec=4+2
 	TypeText                     // any text that the key's own check takes
 )
 
@@ -63,15 +63,6 @@ func (v Value) Duration() time.Duration { return time.Duration(v.as(TypeDuration
 func (v Value) Size() int64             { return v.as(TypeSize).number } // bytes
 func (v Value) Percent() int            { return int(v.as(TypePercent).number) }
 func (v Value) Text() string            { return v.as(TypeText).text }
-
-// Policy is the value as a policy.
-func (v Value) Policy() ais.Policy {
-	p, err := ais.ParsePolicy(v.as(TypePolicy).text)
-	if err != nil {
-		panic(err) // ParseValue has taken it
-	}
-	return p
-}
 
 // Type is the type with which the value was parsed.
 func (v Value) Type() Type { return v.kind }

@@ -56,6 +56,10 @@ type View struct {
 
 	importLedgers map[string]map[string]string // by remote
 
+	disks      []NodeDisks // by node; each is a target of the map
+	departures []Departure
+	auto       Auto
+
 	gone []ais.BucketID // removed buckets, oldest first; at most removedMax
 
 	histories map[ais.BucketID]*ais.CopyHistory // of buckets whose policy has changed

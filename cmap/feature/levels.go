@@ -45,3 +45,6 @@ const ImportLedger = 17
 
 // DeclinedCompression lets a bucket remember that its compression was turned off.
 const DeclinedCompression = 17
+
+// AutoPolicy lets buckets have the policy auto, for which the control state records the disks of all targets.
+const AutoPolicy = 17

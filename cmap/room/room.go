@@ -37,7 +37,7 @@ func Empty(disks []Disk) []Disk {
 type Estimate struct {
 	Bytes int64 // of objects, until the first upload is refused
 	// Policy is how the objects are really stored. It has fewer copies than asked for if the disks are too few. If they
-	// are too few for a code, it has copies, or with a capacity pool a narrower code.
+	// are too few for a code, it has copies, or with a capacity pool or the policy auto a narrower code.
 	Policy ais.Policy
 	Limit  Limit
 	Unused int64 // bytes that are then still free on the disks that take such objects

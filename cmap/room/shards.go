@@ -10,11 +10,11 @@ import (
 
 // codeFor returns the code that new sets get, or false if objects stay in copies.
 func codeFor(nodes []node, policy ais.Policy) (ais.Policy, bool) {
-	for code := policy; code.Data > 0; code.Data-- {
+	for code := policy.Explicit(); code.Data > 0; code.Data-- {
 		if newLayout(nodes, code).possible() {
 			return code, true
 		}
-		if !pooled(nodes) {
+		if narrows := pooled(nodes) || policy.Auto && code.Data > 2; !narrows { // as interim sets do
 			break
 		}
 	}

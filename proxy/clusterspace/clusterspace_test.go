@@ -10,6 +10,7 @@ import (
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/test/nodetest"
 )
 
 // unit is the disk space that one TiB of a copy takes, with its overhead.
@@ -160,4 +161,28 @@ func TestRoomAfterADecommissionOrAnotherPolicy(t *testing.T) {
 		wantTiB(t, "the room without a node", o.Without(4).AfterBytes, 4)
 		wantTiB(t, "the room with 3+1", o.WithPolicy(s.view.Buckets()[0], "ec=3+1").AfterBytes, 10)
 	}
+}
+
+func TestTheRoomOfAutoFollowsItsCode(t *testing.T) {
+	disks := func(count int) (all []api.Mountpath) {
+		for i := range count {
+			all = append(all, disk(fmt.Sprint("d", i), 1, 0))
+		}
+		return all
+	}
+	cluster := nodetest.New(t, 1)
+	cluster.Apply(control.ConfigSet{Values: map[string]string{"bucket.policy": ais.PolicyAuto}})
+	cluster.Apply(control.BucketCreate{Bucket: ais.Bucket{Name: "photos", Policy: ais.PolicyAuto}})
+	cluster.Apply(control.AutoSet{Auto: control.Auto{Data: 4, Widest: 4}})
+	survey := func(count int) *Survey { return Of(cluster.Nodes[0].View(), Disks{1: disks(count)}) }
+	for inService, want := range map[int]string{6: "ec=4+2", 5: "ec=3+2", 3: "copies=3"} {
+		if r := survey(inService).Space().Room; r.Policy != ais.PolicyAuto || r.StoredAs != want {
+			t.Errorf("with %d disks in service: got %+v, want %s", inService, r, want)
+		}
+	}
+	change := holding(survey(6), 0).WithDisks(1, disks(8))
+	if change.BeforeAs != "ec=4+2" || change.AfterAs != "ec=6+2" {
+		t.Errorf("with two more disks: got %+v", change)
+	}
+	wantTiB(t, "the room with two more disks", change.AfterBytes, 6)
 }

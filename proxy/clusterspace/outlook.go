@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/cmap/autocode"
 	"github.com/ais/ais/cmap/room"
 )
 
@@ -129,7 +130,24 @@ func (o *Outlook) change(from, to string, next *Survey, policyOf func(*ais.Bucke
 
 func (o *Outlook) reshaped(members []*cmap.Node, disks Disks) *Change {
 	s := o.survey
-	return o.change(s.defaultPolicy(), s.defaultPolicy(), of(s.view, members, disks), s.policyOf)
+	next := of(s.view, members, disks)
+	next.chosen = new(autocode.Choose(next.filesystems()))
+	return o.change(s.defaultPolicy(), s.defaultPolicy(), next, s.policyOf)
+}
+
+// filesystems returns the disks in service as autocode counts them: one for each filesystem of a node's pool.
+func (s *Survey) filesystems() (disks []room.Disk) {
+	for _, n := range s.members {
+		first := len(disks)
+		for _, m := range s.disks[n.ID] {
+			d := room.Disk{Node: n.ID, Zone: n.Zone, Name: cmp.Or(m.Filesystem, m.Path), Capacity: m.Pool == api.PoolCapacity, Size: m.Total - m.Reserved}
+			same := func(other room.Disk) bool { return other.Name == d.Name && other.Capacity == d.Capacity }
+			if m.State == api.StateEnabled && !slices.ContainsFunc(disks[first:], same) {
+				disks = append(disks, d)
+			}
+		}
+	}
+	return disks
 }
 
 // WithDisks is the change of the default policy's room if a node had other disks.

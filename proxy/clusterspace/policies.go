@@ -24,12 +24,15 @@ const (
 	dataMax, parityMax = 8, 2
 )
 
-func (s *Survey) defaultPolicy() string {
-	return control.FullPolicy(control.NormalizePolicy(s.view.Config().Get(control.BucketPolicy).String()))
-}
+func (s *Survey) defaultPolicy() string { return control.FullPolicy(s.view.DefaultPolicy()) }
 
 // resolve returns what the policy of a bucket means.
-func (s *Survey) resolve(policy string) ais.Policy { return s.view.Policy(&ais.Bucket{Policy: policy}) }
+func (s *Survey) resolve(policy string) ais.Policy {
+	if policy == ais.PolicyAuto && s.chosen != nil {
+		return s.chosen.Policy()
+	}
+	return s.view.Policy(&ais.Bucket{Policy: policy})
+}
 
 // policyOf returns the policy that a bucket names, or else the one that it has.
 func (s *Survey) policyOf(b *ais.Bucket) string {

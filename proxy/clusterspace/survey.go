@@ -19,7 +19,8 @@ type Survey struct {
 	view    *control.View
 	members []*cmap.Node
 	disks   Disks
-	silent  []string // members whose disks are not known
+	silent  []string      // members whose disks are not known
+	chosen  *control.Auto // for disks that are only imagined, what the policy auto would mean
 
 	// The disks in service, with three meanings of Free.
 	now   []room.Disk // garbage and the files for a backup are gone

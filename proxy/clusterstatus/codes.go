@@ -63,6 +63,9 @@ const (
 	codeTooFewCopies     code = "too-few-copies"
 	codeOneDisk          code = "one-disk"
 	codePolicyMisfit     code = "policy-misfit"
+	codeSetsTooWide      code = "sets-too-wide"
+	codeSetsDoNotFit     code = "sets-do-not-fit"
+	codeRemovalWaits     code = "removal-waits"
 	codeRebalanceRunning code = "rebalance-running"
 	codeRebalanceStopped code = "rebalance-stopped"
 	codeRebalanceFailed  code = "rebalance-failed"
@@ -178,6 +181,9 @@ var kinds = []kind{
 	{code: codeTooFewCopies, severity: warning, title: "The cluster is too small for its copies"},
 	{code: codeOneDisk, severity: info, title: "Your data is on one disk"},
 	{code: codePolicyMisfit, severity: warning, title: "The disks cannot carry an erasure code"},
+	{code: codeSetsTooWide, severity: info, title: "Coded sets are to be rewritten"},
+	{code: codeSetsDoNotFit, severity: warning, title: "There is no room to rewrite coded sets"},
+	{code: codeRemovalWaits, severity: info, title: "A removal waits for narrower coded sets"},
 	{code: codeRebalanceRunning, severity: info, title: "Data is being moved", follows: absence},
 	{code: codeRebalanceStopped, severity: warning, title: "The rebalance was stopped"},
 	{code: codeRebalanceFailed, severity: warning, title: "The rebalance has left damaged objects behind"},

@@ -20,6 +20,8 @@ type Cost struct {
 	Warnings []string
 	// Loss is set if the caller has accepted that data may be lost. It must be recorded before the removal.
 	Loss *tolerance.Impact
+	// Departure is set if coded sets must be narrowed first. It is to be planned in place of the removal.
+	Departure *control.Departure
 }
 
 // CheckMaintenance checks that a node of the map m may enter maintenance. Unless it is forced, all that is readable must stay so.
@@ -37,14 +39,33 @@ func (cs *Service) CheckMaintenance(ctx context.Context, c *gate.Caller, m *cmap
 }
 
 // CheckDecommission checks that a node of the map m may be drained and removed.
-func (cs *Service) CheckDecommission(ctx context.Context, c *gate.Caller, m *cmap.Map, n *cmap.Node, force bool) (warnings []string, _ error) {
+func (cs *Service) CheckDecommission(ctx context.Context, c *gate.Caller, m *cmap.Map, n *cmap.Node, force bool) (Cost, error) {
 	if err := c.May(gate.ManageNodes); err != nil {
-		return nil, err
+		return Cost{}, err
 	}
 	if err := checkSpared(m, n); err != nil {
-		return nil, err
+		return Cost{}, err
 	}
-	return cs.decommissionCost(ctx, n, force)
+	return cs.departureCost(ctx, n, force)
+}
+
+// departureCost is decommissionCost with the narrowing of coded sets. No set can be rewritten while a node is away, so
+// one that is not alive is decommissioned at once. With force, so is one whose narrowing would not fit, would wait for
+// another node, or is under way already.
+func (cs *Service) departureCost(ctx context.Context, n *cmap.Node, force bool) (Cost, error) {
+	warnings, err := cs.decommissionCost(ctx, n, force)
+	view, d := cs.config.State.View(), control.Departure{Node: n.ID}
+	away := slices.ContainsFunc(view.Map().Members(), func(n *cmap.Node) bool { return n.State != cmap.Alive })
+	if err != nil || n.State != cmap.Alive || force && (away || view.Departs(d)) {
+		return Cost{Warnings: warnings}, err
+	}
+	cost, err := cs.narrowingCost(ctx, view, d)
+	if err != nil && force {
+		err = nil
+		cost.Warnings = []string{fmt.Sprintf("without node %s, coded sets that do not fit in a narrower code survive fewer failures", n.ID)}
+	}
+	cost.Warnings = append(cost.Warnings, warnings...)
+	return cost, err
 }
 
 // CheckForget checks that a node may leave the map m for ever. Giving up a last copy must be forced.
@@ -107,10 +128,10 @@ func (cs *Service) decommissionCost(ctx context.Context, n *cmap.Node, force boo
 			warnings = append(warnings, fmt.Sprintf("the decommission waits until node %s runs again; %s", n.ID, loss))
 		}
 	}
-	now, targets := cs.tolerances(ctx), len(view.Map().Members())
+	now, targets := cs.tolerances(ctx), stayingMembers(view, n.ID)
 	awaitsConversions := !force && n.State != cmap.Down // no conversion can end until a node that is down returns or leaves
 	for _, b := range view.Buckets() {
-		policy := view.Policy(b)
+		policy := lastingPolicy(view, b)
 		t, known := now[b.ID]
 		if h := view.CopyHistories()[b.ID]; h != nil && h.Recode && t.Coded && awaitsConversions {
 			return nil, ais.Errorf(ais.Precondition, "bucket %q still has coded sets of its previous policy: wait for its convert job, "+

@@ -121,7 +121,7 @@ func (d shardDisks) nearest(p ais.Policy) string {
 
 // misfit says why the disks cannot carry a policy, and which one they can. While a disk is lost, the remedy is that disk.
 func (d shardDisks) misfit(p ais.Policy) []note {
-	if p.Data == 0 || d.carry(p.Data, p.Parity) {
+	if p.Data == 0 || p.Auto || d.carry(p.Data, p.Parity) { // auto follows the disks
 		return nil
 	}
 	subject := "policy " + p.String()

@@ -91,3 +91,18 @@ func TestOnlyAnAdministratorGivesUpRetainedData(t *testing.T) {
 		}
 	}
 }
+
+func TestUndoTakesAutoForThreeCopies(t *testing.T) {
+	for _, c := range []struct {
+		from, to string
+		allowed  bool
+	}{{ais.PolicyAuto, "copies=2", false}, {ais.PolicyAuto, "ec=4+2", true}, {"copies=3", ais.PolicyAuto, true}, {"copies=4", ais.PolicyAuto, false}} {
+		old := bucketWithUndo()
+		old.Policy = c.from
+		changed := *old
+		changed.Policy = c.to
+		if err := callerAllowed(t, ordinaryActions).allowUndo(old, &changed); (err == nil) != c.allowed {
+			t.Errorf("from %s to %s: got %v, want it allowed: %v", c.from, c.to, err, c.allowed)
+		}
+	}
+}

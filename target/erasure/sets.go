@@ -52,6 +52,8 @@ type Options struct {
 	Slow func(ais.MountpathID) bool
 	// Sleepy reports whether disks of the cluster may sleep. Routine checks then run once a day, at full pace. Nil is never.
 	Sleepy func() bool
+	// Auto reports whether a set belongs to the policy auto. Nil is never.
+	Auto   func(ais.SetID) bool
 	Logger *slog.Logger // nil logs nothing
 }
 

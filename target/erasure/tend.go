@@ -362,7 +362,7 @@ func (s *Sets) record(set ais.SetID, v verdict) {
 func (s *Sets) judge(m *cmap.Map, found *stock, at int, set ais.SetID, f *findings) (v verdict, lacking bool) {
 	bytes := s.bytesOf(set)
 	nodes := found.of(at, bytes)
-	plan := spread.Place(m, set, nodes)
+	plan := spread.PlaceBy(s.opt.Auto, m, set, nodes)
 	t, untidy := decide(s.opt.Self, plan.Holders, found.survey, at), s.untidy(set)
 	idle := t == (todo{}) && !untidy
 	if idle && !spread.Improvable(m, set, nodes) {
@@ -492,7 +492,7 @@ func (s *Sets) passOn(ctx context.Context, set ais.SetID) (failed error) {
 func (s *Sets) todo(ctx context.Context, set ais.SetID) (spread.Plan, todo, *stock) {
 	m := s.opt.Map()
 	found := s.stockOf(ctx, m, []ais.SetID{set})
-	plan := spread.Place(m, set, found.of(0, s.bytesOf(set)))
+	plan := spread.PlaceBy(s.opt.Auto, m, set, found.of(0, s.bytesOf(set)))
 	t := decide(s.opt.Self, plan.Holders, found.survey, 0)
 	t.await(m, plan.Holders)
 	t.awaitDisks(found.paused, m.Holders(set), plan.Holders)

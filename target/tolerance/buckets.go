@@ -17,6 +17,7 @@ type Bucket struct {
 	// Slots, Sets and Objects count what is unreadable.
 	Slots, Sets, Objects int
 	Coded                bool // some of the data is in coded sets
+	Widest               int  // the most data shards of those sets
 	Zoned                bool // the targets are in several zones; else the figures for zones are 0
 	// Uncertain says that the bucket may only seem degraded, because not all that the targets hold is known yet.
 	Uncertain bool
@@ -137,6 +138,9 @@ func (a *Assessor) Assess(s Survey) func(id ais.BucketID, policy ais.Policy, cop
 			Promised: owned.promise(policy), Zoned: len(owned.zones) > 1,
 			Improvable: func() int { return shards.Improvable(s.Map, staying.Reports, sets) },
 			Slots:      unreadable[copies], Sets: coded.Unreadable, Coded: len(sets)+len(codes) > 0}
+		for _, code := range codes {
+			b.Widest = max(b.Widest, code.Data)
+		}
 		if b.Coded {
 			b.Promised.Disks = min(b.Promised.Disks, owned.disksOfSets(policy))
 		}

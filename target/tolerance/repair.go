@@ -11,13 +11,14 @@ import (
 
 // Repair is the work that the targets have left. It leaves out what waits for a node that is down or in maintenance.
 type Repair struct {
-	Backfill int // replicas of slots that are not in sync
-	Resilver int // slots that have to move between the disks of a node
-	Rebuild  int // shards that have to be computed from others
-	Blocked  int // of those, the shards for which no disk has room
-	Move     int // shards that have to move
-	Draining int // disks that are being emptied
-	Bytes    int64
+	Backfill   int // replicas of slots that are not in sync
+	Resilver   int // slots that have to move between the disks of a node
+	Rebuild    int // shards that have to be computed from others
+	Blocked    int // of those, the shards for which no disk has room
+	Move       int // shards that have to move
+	Draining   int // disks that are being emptied
+	Departures int // nodes and disks that wait for narrower sets; the caller of Survey.Repair adds them
+	Bytes      int64
 	// The parts of Bytes that a resilver moves, and that a rebuild computes. The rest is the work of a rebalance.
 	ResilverBytes, RebuildBytes int64
 	// Estimated says that the figures for shards are from a sample. Whether there is any work is known nevertheless.
@@ -35,7 +36,9 @@ type Repair struct {
 const dueMax = 256
 
 // Pending reports whether some work is known to be left.
-func (r Repair) Pending() bool { return r.Backfill+r.Resilver+r.Rebuild+r.Move+r.Draining > 0 }
+func (r Repair) Pending() bool {
+	return r.Backfill+r.Resilver+r.Rebuild+r.Move+r.Draining+r.Departures > 0
+}
 
 // Done reports whether no work is left.
 func (r Repair) Done() bool { return !r.Pending() && len(r.Silent) == 0 }
@@ -138,7 +141,7 @@ func (s Survey) inPlace(set ais.SetID, files []shardFile) bool {
 
 // addSet counts the shards that are not where shard maintenance wants them. It uses the same plan.
 func (r *Repair) addSet(s Survey, set ais.SetID, nodes []spread.Node, files []shardFile, shardBytes int64) {
-	plan := spread.Place(s.Map, set, nodes)
+	plan := spread.PlaceBy(s.Auto, s.Map, set, nodes)
 	present, misplaced := 0, 0
 	var missing uint32 // a bit for each shard
 	for shard, holder := range plan.Holders {

@@ -13,6 +13,7 @@ type Survey struct {
 	Reports []*Report             // of the targets that answered
 	Voters  map[ais.NodeID]bool   // all that vote, and whether each answered; needed only for a Removal
 	Sizes   map[ais.NodeID]*Sizes // for the bytes of a Repair, and the room that a moving shard needs
+	Auto    func(ais.SetID) bool  // whether a set belongs to the policy auto; may be nil
 
 	Question Question // that the reports answer
 	Rest     *Rest    // nil if they list all sets

@@ -62,7 +62,7 @@ func check(s job.Start) error {
 	if policy.Data == 0 {
 		return pack.NotCoded(b, policy)
 	}
-	err := pack.CheckRoom(s.View.Map(), ais.MakeSetID(1, policy.Data, policy.Parity), func(id ais.NodeID) ([]ais.MountpathID, error) {
+	err := pack.CheckRoom(s.View.Map(), ais.MakeSetID(1, pack.NarrowestData(policy), policy.Parity), func(id ais.NodeID) ([]ais.MountpathID, error) {
 		if disks, known := s.Disks(id); known {
 			return disks, nil
 		}

@@ -27,6 +27,8 @@ type CompactRequest struct {
 
 	// Check refuses a new set that would not be safe, with an error of kind Precondition.
 	Check func(ctx context.Context, set ais.SetID) error
+	// Interim replaces a set of the policy auto that Check has refused. May be nil.
+	Interim Interim
 	// Limit runs the encoding of one set within the node's limits. encode reports the bytes that it has sent.
 	Limit func(ctx context.Context, encode func(sent func(bytes int64)) error) error
 	// Done reports the records that were moved since its last call.
@@ -96,7 +98,8 @@ func (c Coder) Compact(ctx context.Context, env *job.Env, t *job.Task, erase boo
 // Request returns what every pass of a Compactor needs. t is nil if another node runs the job.
 func (c Coder) Request(env *job.Env, t *job.Task, done func(records, bytes int64)) CompactRequest {
 	return CompactRequest{
-		Done: done,
+		Done:    done,
+		Interim: c.Interim,
 		Check: func(ctx context.Context, set ais.SetID) error {
 			return c.check(ctx, env.State.View().Map(), set)
 		},

@@ -35,9 +35,8 @@ type Coder struct {
 	Home      Home
 	Compactor Compactor // nil on a node that is no target
 	// Disks asks a target which of its mountpaths in service take shards.
-	Disks func(ctx context.Context, target ais.NodeID) ([]ais.MountpathID, error)
-	// Interim is erasure.Sets.InterimSet. May be nil.
-	Interim func(ctx context.Context, data, parity int, weaker bool) (ais.SetID, error)
+	Disks   func(ctx context.Context, target ais.NodeID) ([]ais.MountpathID, error)
+	Interim Interim // may be nil
 }
 
 // Sets computes coded sets. progress gets the amount since its last call.
@@ -130,6 +129,9 @@ func (p Pass) set(ctx context.Context, env *job.Env, t *job.Task, home, encoder 
 		return 0, err
 	}
 	policy := view.Policy(b)
+	if policy.Data == 0 && policy.Auto {
+		return 0, nil // a node or disk has come or gone meanwhile
+	}
 	if policy.Data == 0 {
 		return 0, NotCoded(b, policy)
 	}
@@ -174,7 +176,10 @@ func (p Pass) newSet(ctx context.Context, view *control.View, policy ais.Policy)
 	if p.Optional && Away(m, m.Holders(set)...) {
 		return 0, nil
 	}
-	return set, p.check(ctx, m, set)
+	if err := p.check(ctx, m, set); err != nil {
+		return p.Interim.AfterLoss(ctx, m, policy, err)
+	}
+	return set, nil
 }
 
 // MakesInterimSets reports whether an early pass goes on without the nodes and disks that are missing.
@@ -199,6 +204,10 @@ func (p Pass) count(t *job.Task, records, bytes int64) {
 
 // NotCoded is the error for a bucket whose policy has no erasure coding.
 func NotCoded(b *ais.Bucket, policy ais.Policy) error {
+	if policy.Auto {
+		return ais.NounErrorf(ais.Precondition, ais.NounBucket, "bucket %q has the policy auto, which keeps copies on these nodes and disks: "+
+			"add some, or run 'ais bucket props %[1]s policy=ec=K+M' first", b.Name)
+	}
 	return ais.NounErrorf(ais.Precondition, ais.NounBucket, "bucket %q has the policy %s: run 'ais bucket props %[1]s policy=ec=K+M' first", b.Name, policy)
 }
 

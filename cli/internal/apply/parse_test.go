@@ -77,3 +77,9 @@ func TestValuesHaveOneSpelling(t *testing.T) {
 		}
 	}
 }
+
+func TestThePolicyAutoKeepsItsName(t *testing.T) {
+	if got, err := parseRedundancy(" Auto"); got != "auto" || err != nil {
+		t.Errorf("got %q, %v", got, err)
+	}
+}

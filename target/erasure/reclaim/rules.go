@@ -153,7 +153,8 @@ func mayHaveEntries(p api.Mountpath) bool {
 }
 
 // Hot implements target.Options.Hot: the bucket's policy has no erasure coding, so its records are to leave the set.
-// During a conversion the job decides when, set by set. Without a lease the policy may be outdated, and they stay.
+// During a conversion the job decides when, set by set, and so does the set's owner under the policy auto. Without a
+// lease the policy may be outdated, and they stay.
 func (r *Rules) Hot(id ais.BucketID, _ ais.SetID) bool {
 	if err := r.Lease(); err != nil {
 		return false
@@ -163,5 +164,6 @@ func (r *Rules) Hot(id ais.BucketID, _ ais.SetID) bool {
 	if !ok {
 		return false
 	}
-	return view.Policy(b).Data == 0 && !view.Converting(b)
+	policy := view.Policy(b)
+	return policy.Data == 0 && !policy.Auto && !view.Converting(b)
 }

@@ -89,7 +89,11 @@ func tolerance(m *cmap.Map, set ais.SetID, nodes []Node) Tolerance {
 
 // step does one thing that maintenance would do, and reports whether there was any.
 func step(t *testing.T, rng *rand.Rand, m *cmap.Map, set ais.SetID, nodes []Node) bool {
-	plan := Place(m, set, nodes)
+	return stepBy(nil, t, rng, m, set, nodes)
+}
+
+func stepBy(auto func(ais.SetID) bool, t *testing.T, rng *rand.Rand, m *cmap.Map, set ais.SetID, nodes []Node) bool {
+	plan := PlaceBy(auto, m, set, nodes)
 	for _, i := range rng.Perm(len(plan.Holders)) {
 		bit, to := uint32(1)<<i, &nodes[plan.Holders[i]-1]
 		var at int

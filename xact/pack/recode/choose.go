@@ -81,16 +81,19 @@ type bucket struct {
 	shape      shape // zero: plain copies
 	copies     int   // of each entry
 	converting bool
+	auto       bool
 }
 
 // goal says where the records of some sets are to go.
 type goal struct {
-	bucket ais.BucketID
-	shape  shape // zero: into volumes
-	copies int
-	must   bool           // the sets have another shape, so they go whatever that gains
-	widens bool           // they lack only data shards, like interim sets, and may stay while the cluster is too small
-	under  ais.MapVersion // another map may allow other sets
+	bucket  ais.BucketID
+	shape   shape // zero: into volumes
+	copies  int
+	must    bool           // the sets have another shape, so they go whatever that gains
+	mayStay bool           // while the cluster is too small for the new shape, they are not turned into copies
+	eager   bool           // the new shape is wider, and any gain is worth the work
+	auto    bool           // the bucket has that policy
+	under   ais.MapVersion // another map may allow other sets
 }
 
 // rules select sets.
@@ -103,6 +106,7 @@ type rules struct {
 	thorough bool
 	short    bool
 	crowded  bool // the owner has more than smallKept small sets
+	auto     autoRules
 }
 
 // group is sets that may be merged, the most wasteful first.
@@ -141,7 +145,7 @@ func (r *rules) choose(all []*set) (groups []group) {
 }
 
 func (r *rules) wants(s *set, g goal) bool {
-	return g.must || s.tainted || r.surplus(s) || waste(s, g.copies) > r.threshold(s)
+	return g.must || g.eager || s.tainted || r.surplus(s) || waste(s, g.copies) > r.threshold(s)
 }
 
 // wantsOnceIdle reports whether a set is to be compacted at the latest when it has not changed for idleAfter.
@@ -169,9 +173,11 @@ func (r *rules) goalOf(s *set) (goal, bool) {
 		return g, s.bucket == r.convert && g.must
 	case b.converting: // its entries may not have the copies yet that the new shape needs
 		g.shape, g.must = own, false
+	case b.auto:
+		return r.autoGoalOf(s, g)
 	}
-	g.widens = own.parity == g.shape.parity && own.data < g.shape.data
-	return g, g.shape != shape{} || s.tainted // without a conversion, each store copies its records out by itself
+	g.mayStay = own.parity == g.shape.parity && own.data < g.shape.data // like interim sets, they lack only data shards
+	return g, g.shape != shape{} || s.tainted                           // without a conversion, each store copies its records out by itself
 }
 
 // waste estimates the part of a set that compacting it would free. It errs on the high side if replicas are missing.

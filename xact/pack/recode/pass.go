@@ -229,7 +229,7 @@ func (p *pass) group(ctx context.Context, g group) error {
 		case b.committed || ctx.Err() != nil:
 			b.rest(rest)
 			return err // nothing more is written while the old sets are there
-		case g.goal.widens && ais.IsKind(err, ais.Precondition): // the cluster is too small for any of them
+		case g.goal.mayStay && ais.IsKind(err, ais.Precondition): // the cluster is too small for any of them
 			b.sets = g.sets
 			b.rest(restNarrow)
 			return nil
@@ -270,7 +270,7 @@ func (b *batch) replace(ctx context.Context, sets []*set) error {
 		return b.copyOut(ctx)
 	}
 	err := b.recode(ctx, sets)
-	if !ais.IsKind(err, ais.Precondition) || b.committed || b.goal.widens {
+	if !ais.IsKind(err, ais.Precondition) || b.committed || b.goal.mayStay {
 		return err
 	}
 	// The cluster is too small for such a set.
@@ -282,8 +282,8 @@ func (b *batch) replace(ctx context.Context, sets []*set) error {
 }
 
 func (b *batch) recode(ctx context.Context, sets []*set) error {
-	id := b.c.Sets.NewSet(b.goal.shape.data, b.goal.shape.parity)
-	if err := b.q.Check(ctx, id); err != nil {
+	id, err := b.newSet(ctx)
+	if err != nil {
 		return err
 	}
 	merge, err := b.gather(ctx, id, sets)
@@ -291,8 +291,8 @@ func (b *batch) recode(ctx context.Context, sets []*set) error {
 		return err
 	}
 	if merge.Records() > 0 {
-		bytes := b.goal.shape.footprint(merge.Size())
-		if !b.goal.must && !b.rules.gains(b.sets, bytes) {
+		bytes := shapeOf(id).footprint(merge.Size())
+		if !b.worthwhile(merge) {
 			for _, s := range b.sets {
 				s.futile = b.goal
 			}
@@ -303,6 +303,24 @@ func (b *batch) recode(ctx context.Context, sets []*set) error {
 		}
 	}
 	return b.finish(ctx, int64(merge.Records()), merge.Bytes())
+}
+
+// newSet returns the id of a set that is safe to write. After a loss it may be narrower than the goal.
+func (b *batch) newSet(ctx context.Context) (ais.SetID, error) {
+	policy := ais.Policy{Data: b.goal.shape.data, Parity: b.goal.shape.parity, Auto: b.goal.auto}
+	id := b.c.Sets.NewSet(policy.Data, policy.Parity)
+	if err := b.q.Check(ctx, id); err != nil {
+		return b.q.Interim.AfterLoss(ctx, b.c.View().Map(), policy, err)
+	}
+	return id, nil
+}
+
+// worthwhile reports whether the sets are to be replaced by a planned one.
+func (b *batch) worthwhile(merge *volume.Merge) bool {
+	code := shapeOf(merge.Set())
+	bytes := code.footprint(merge.Size())
+	widens := b.goal.eager && code == b.goal.shape && bytes < footprintOf(b.sets)
+	return b.goal.must || widens || b.rules.gains(b.sets, bytes)
 }
 
 func (b *batch) copyOut(ctx context.Context) error {
@@ -344,14 +362,13 @@ func (b *batch) gather(ctx context.Context, id ais.SetID, sets []*set) (merge *v
 		ctx = disktime.With(ctx, disktime.Upkeep)
 	}
 	for _, st := range b.stores() {
-		enough = min(enough, int64(b.goal.shape.data)*st.ShardSize())
+		enough = min(enough, int64(shapeOf(id).data)*st.ShardSize())
 	}
 	bytes := int64(0)
 	for i, s := range sets {
 		if next := bytes + s.live/int64(max(1, b.goal.copies)); i > 0 && next > enough {
 			merge = volume.NewMerge(b.c.Shards(ctx), id, b.records)
-			worthwhile := b.goal.must || b.rules.gains(b.sets, b.goal.shape.footprint(merge.Size()))
-			if next > most && (worthwhile || next > 2*most) || merge.Even() {
+			if next > most && (b.worthwhile(merge) || next > 2*most) || merge.Even() {
 				return merge, nil
 			}
 		}
@@ -418,7 +435,8 @@ func (b *batch) store(ctx context.Context, merge *volume.Merge, grows bool) (err
 	if err := b.q.Limit(ctx, func(sent func(int64)) error { return b.c.Sets.Encode(ctx, plan, sent) }); err != nil {
 		return err
 	}
-	if err := b.c.Sets.Confirm(ctx, merge.Set(), b.goal.shape.data+b.goal.shape.parity); err != nil {
+	code := shapeOf(merge.Set())
+	if err := b.c.Sets.Confirm(ctx, merge.Set(), code.data+code.parity); err != nil {
 		return err
 	}
 	b.committed = true

@@ -86,6 +86,7 @@ type Recoder struct {
 	known       map[ais.SetID]*set // some that need work or will, as they were last measured: see remember
 	changed     time.Time          // when a set was last seen to change
 	short       bool               // as in rules, at the last look
+	auto        autoRules          // likewise
 	watch       watch
 	sweep       sweep
 	conversions map[ais.BucketID]*bookmark
@@ -109,6 +110,9 @@ func (r *Recoder) Due() (reason string, percent int) {
 	}
 	return "", 0
 }
+
+// Wake has Run survey the sets now.
+func (r *Recoder) Wake() { flow.Wake(r.wake) }
 
 // Run keeps Due current, and has unused sets freed, until ctx ends.
 func (r *Recoder) Run(ctx context.Context) {
@@ -141,22 +145,32 @@ func (r *Recoder) lock(ctx context.Context) error {
 // look updates Due, and reports whether the sets have been unchanged for a while.
 func (r *Recoder) look(ctx context.Context) (quiet bool) {
 	r.due.Store(nil)
-	short := r.rules(pack.CompactRequest{}).short
-	if short && !r.short { // sets with less waste count from now on
+	rules := r.rules(pack.CompactRequest{})
+	if rules.short && !r.short { // sets with less waste count from now on
 		r.sweep.hurry()
 	}
-	r.short = short
+	r.short = rules.short
+	if rules.auto != r.auto { // sets with other codes count
+		r.sweep.hurry()
+	}
+	r.auto = rules.auto
 	sets, err := r.surveyNext(ctx, nil)
 	if err != nil {
 		return true
 	}
 	r.remember(sets)
 	r.announceUnused(sets)
-	count, worst := 0, 0.0
+	if slices.ContainsFunc(sets, rules.outgrown) { // there may be more than the owner remembers
+		r.sweep.hurry()
+	}
+	count, worst, weak := 0, 0.0, false
 	for _, g := range r.dueGroups() {
 		count, worst = count+len(g.sets), max(worst, waste(g.sets[0], g.goal.copies))
+		weak = weak || g.goal.repairs()
 	}
-	if count > 0 {
+	if weak {
+		r.due.Store(&due{"coded sets are too wide for the policy auto", repairPercent})
+	} else if count > 0 {
 		r.due.Store(&due{fmt.Sprintf("coded sets to compact: %d, up to %.0f%% unused", count, 100*worst), int(100 * worst)})
 	}
 	return time.Since(r.changed) >= surveyMost && r.sweep.hurries == 0 && len(r.watch.ripe) == 0
@@ -185,10 +199,16 @@ func (r *Recoder) rules(q pack.CompactRequest) *rules {
 				return bucket{}, false
 			}
 			p := view.Policy(b)
-			return bucket{shape: shape{p.Data, p.Parity}, copies: view.Copies(b), converting: view.Converting(b)}, true
+			return bucket{shape: shape{p.Data, p.Parity}, copies: view.Copies(b), converting: view.Converting(b), auto: p.Auto}, true
 		}}
+	tight := false
 	for _, st := range r.stores() {
 		x.short = x.short || st.Space().Free() < 2*st.Space().Reserved()
+		tight = tight || st.Space().Free() < st.Space().Total()/widenBelow
+	}
+	if view.UsesAuto() {
+		x.auto = autoRulesOf(view)
+		x.auto.tight = tight || x.short
 	}
 	return x
 }

@@ -14,6 +14,7 @@ import { Tolerance } from "./Tolerance";
 
 const presets: [string, string][] = [
   ["", "The cluster's default"],
+  ["auto", "Automatic: as safe as 3 copies, in the least space"],
   ["copies=2", "2 copies: 2 × space, survives 1 failure with 2+ nodes"],
   ["copies=3", "3 copies: 3 × space, survives 2 failures with 3+ nodes"],
   ["ec=4+2", "Erasure coding 4+2: 1.5 × space, survives 2 failures with 6+ nodes"],
@@ -22,12 +23,14 @@ const presets: [string, string][] = [
 
 export const describePolicy = (policy: string) =>
   policy
+    .replace("auto", "Automatic")
     .replace(/copies=(\d+)/, (_, n) => (n === "1" ? "1 copy" : `${n} copies`))
     .replace("ec=", "Erasure coding ")
     .replace(",", ", ");
 
 /** The node failures that a policy survives on so many targets, or with enough of them. It follows tolerance.Achievable. */
 function failuresSurvived(policy: string, targets = Infinity): number | undefined {
+  if (policy.trim().toLowerCase() === "auto") return failuresSurvived("copies=3", targets);
   const [, data, parity, copies] = (/^(?:ec=(\d\d?)\+(\d\d?)|copies=(\d+))/i.exec(policy.replaceAll(" ", "")) ?? []).map(Number);
   if (copies) return Math.min(copies, targets) - 1;
   if (!data || !parity) return undefined;
@@ -95,6 +98,7 @@ export const Redundancy = ({ bucket }: BucketProps) => (
     <Facts
       rows={[
         ["Policy", describePolicy(bucket.policy)],
+        ["New objects", bucket.auto_policy && describePolicy(bucket.auto_policy)],
         ["Can lose", <Tolerance of={bucket.tolerance} />],
         ["Replicas needed to write", bucket.min_copies],
         ["Conversion", bucket.converting && <a href={href("jobs")}>In progress</a>],
