@@ -7,6 +7,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/notify"
 	"github.com/ais/ais/test/nodetest"
 )
 
@@ -98,5 +99,17 @@ func TestDeparturesEndWithTheirHardware(t *testing.T) {
 	c.Apply(control.NodeForget{ID: 2})
 	if got := c.Nodes[0].View().Disks(2); got != nil {
 		t.Errorf("a forgotten node has the disks %+v", got)
+	}
+}
+
+func TestTheDefaultIsAutoOnceTheUpgradeIsFinalized(t *testing.T) {
+	newest := nodetest.New(t, 1).Nodes[0].View()
+	for _, c := range []struct {
+		view       *control.View
+		name, want string
+	}{{control.NewView(), "photos", "copies=3"}, {newest, "photos", ais.PolicyAuto}, {newest, notify.Bucket, "copies=3"}} {
+		if got := control.NewBucket(c.view, ais.Bucket{Name: c.name}).Bucket.Policy; got != c.want {
+			t.Errorf("bucket %s at level %d: got %s, want %s", c.name, c.view.Level(), got, c.want)
+		}
 	}
 }

@@ -33,7 +33,7 @@ func TestSettingsTable(t *testing.T) {
 
 func TestConfigDefaults(t *testing.T) {
 	c := NewView().Config()
-	if got := c.Get(BucketPolicy).String(); got != "copies=3" {
+	if got := c.Get(BucketPolicy).String(); got != ais.PolicyAuto {
 		t.Errorf("bucket.policy: got %v", got)
 	}
 	if !c.Get(ChecksumVerifyGet).Bool() || c.Get(VolumeSize).Size() != 1<<30 || c.Get(VolumeSealAt).Percent() != 95 ||

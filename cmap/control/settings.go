@@ -142,7 +142,7 @@ var settings = [...]Setting{
 		Help: "Compression of buckets that are created without one: zstd or off. Existing buckets keep theirs."},
 	{Name: BucketIgnoreACLs, Type: TypeBool, Default: "false", Scope: ScopeCluster,
 		Help: "Give each new bucket acls=ignored, so that an ACL such as public-read is accepted and has no effect, as in MinIO."},
-	{Name: BucketPolicy, Type: TypePolicy, Default: "copies=3", Scope: ScopeCluster,
+	{Name: BucketPolicy, Type: TypePolicy, Default: ais.PolicyAuto, Scope: ScopeCluster,
 		Help: "Redundancy policy of buckets that are created without one: auto, copies=N or ec=K+M. auto survives what copies=3 does, in the least space. A smaller cluster stores the copies that it has disks for, and adds the rest as it grows."},
 	{Name: BucketQuotaBytes, Type: TypeSize, Default: "0", Scope: ScopeCluster,
 		Help: "Quota on the bytes of each new bucket; 0 means no limit. Existing buckets keep their quotas."},
