@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"strconv"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -54,8 +55,9 @@ type devNode struct {
 	Dir        string   `json:"dir"`
 	Mountpaths []string `json:"mountpaths"`
 
-	log  string   // path of its log
-	join []string // public addresses of others
+	log     string   // path of its log
+	join    []string // public addresses of others
+	planned string   // nodeHealth.Planned at its start
 }
 
 func (n *devNode) address() string {
@@ -68,6 +70,9 @@ const devStopMax = time.Minute
 
 // devReadyMax is how long a node may take until it serves; replaying a large tail takes a while.
 const devReadyMax = 10 * time.Minute
+
+// devSilentMax is how long the start waits for a node before it says why.
+const devSilentMax = 15 * time.Second
 
 func newDev(s Surroundings) *cobra.Command {
 	var o devOptions
@@ -369,12 +374,14 @@ func (d *dev) command(ctx context.Context, n *devNode) (*exec.Cmd, *os.File, err
 
 // nodeHealth is what /readyz of the admin port says.
 type nodeHealth struct {
-	ID    string `json:"id"`
-	PID   int    `json:"pid"`
-	Ready bool   `json:"ready"`
+	ID       string   `json:"id"`
+	PID      int      `json:"pid"`
+	Ready    bool     `json:"ready"`
+	Problems []string `json:"problems"`
+	Planned  string   `json:"planned"` // "maintenance" or "decommission": it will not get ready by itself
 }
 
-// awaitReady waits until the node takes requests, and notes its id.
+// awaitReady waits until the node takes requests or is out of service by plan, and notes its id.
 func (d *dev) awaitReady(ctx context.Context, n *devNode, ended <-chan nodeEnd) error {
 	url := "http://" + net.JoinHostPort("127.0.0.1", strconv.Itoa(n.Ports.Admin)) + "/readyz"
 	client := &http.Client{Timeout: 5 * time.Second, Transport: &http.Transport{DisableKeepAlives: true}}
@@ -382,10 +389,13 @@ func (d *dev) awaitReady(ctx context.Context, n *devNode, ended <-chan nodeEnd) 
 	defer deadline.Stop()
 	again := time.NewTicker(20 * time.Millisecond)
 	defer again.Stop()
+	explain := time.After(devSilentMax)
 	for {
 		// The port may be that of another node, where this one cannot have it.
-		if h, err := readHealth(ctx, client, url); err == nil && h.Ready && h.PID == n.PID {
+		h, err := readHealth(ctx, client, url)
+		if err == nil && (h.Ready || h.Planned != "") && h.PID == n.PID {
 			n.ID = h.ID
+			n.planned = h.Planned
 			return nil
 		}
 		select {
@@ -396,6 +406,9 @@ func (d *dev) awaitReady(ctx context.Context, n *devNode, ended <-chan nodeEnd) 
 			return ais.Errorf(ais.Unavailable, "%s did not start", filepath.Base(e.node.Dir))
 		case <-deadline.C:
 			return ais.Errorf(ais.Unavailable, "%s is not ready after %s; see %s", filepath.Base(n.Dir), devReadyMax, n.log)
+		case <-explain:
+			why := cmp.Or(strings.Join(h.Problems, "; "), "it does not answer yet")
+			notice(d.surroundings.Stdout, "waiting for %s: %s; its log is %s", filepath.Base(n.Dir), why, near(n.log))
 		case <-again.C:
 		}
 	}

@@ -34,6 +34,11 @@ func (d *dev) greet() {
 			near(n.Dir), near(n.log))
 	}
 	_ = t.print(w, true) // nobody reads a page that cannot be written
+	for _, n := range d.nodes {
+		if n.planned != "" {
+			fmt.Fprintf(w, "\nThe node at %s is in %s, and serves no objects. To end that: ais cluster maintenance stop %s\n", n.address(), n.planned, n.ID)
+		}
+	}
 	fmt.Fprint(w, "\nIn another terminal, set up the shell:\n\n")
 	if program, err := os.Executable(); err == nil {
 		fmt.Fprint(w, putOnPath(program))

@@ -24,6 +24,8 @@ type Health struct {
 	PID      int      `json:"pid"`      // of the process, so that a caller knows that it asked the right one
 	Ready    bool     `json:"ready"`    // takes requests
 	Problems []string `json:"problems"` // what an operator should look at; may be there while Ready
+	// Planned is "maintenance" or "decommission" if the node has started, but an operator has taken it out of service.
+	Planned string `json:"planned,omitempty"`
 }
 
 // Options are the parts that the port shows.
