@@ -1,6 +1,7 @@
 package membership
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"crypto/rand"
@@ -16,6 +17,7 @@ import (
 	"github.com/ais/ais/ais/discovery"
 	"github.com/ais/ais/ais/nodedir"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/auditlog"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/transport/clusterca"
 	"github.com/ais/ais/internal/transport/join"
@@ -235,7 +237,9 @@ func (m *Member) newJoinServer() (*join.Server, error) {
 }
 
 // admit gives a machine that has proved the secret its certificate.
-func (m *Member) admit(_ context.Context, remote string, announced []byte) ([]byte, error) {
+func (m *Member) admit(ctx context.Context, remote string, announced []byte) ([]byte, error) {
+	record := cmp.Or(auditlog.From(ctx), &auditlog.Record{})
+	record.Administrative = true
 	var in announcement
 	if err := json.Unmarshal(announced, &in); err != nil || in.Node == 0 || in.Roles == 0 {
 		return nil, ais.Errorf(ais.Invalid, "join: malformed announcement from %s: %.100q", remote, announced)
@@ -256,6 +260,7 @@ func (m *Member) admit(_ context.Context, remote string, announced []byte) ([]by
 			out.Peers = append(out.Peers, nodedir.Peer{Node: other.ID, Addresses: other.Addresses})
 		}
 	}
+	record.Reply = map[string]string{"id": in.Node.String()}
 	m.Log.Info("node admitted", "remote", remote, "node", in.Node, "roles", in.Roles)
 	return json.Marshal(out)
 }
