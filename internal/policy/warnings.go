@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/ais/ais/internal/userinput"
 )
 
-// Warnings describes the restrictions that no request can meet, so that the policy allows more than it seems to.
+// Warnings describes the restrictions that no request can meet, so that the policy allows more than it seems to,
+// and the actions that look misspelled.
 // Like IAM, Parse accepts them, because policies from other systems name actions, keys and accounts that ais does not have.
 func (p *Policy) Warnings() (warnings []string) {
 	for i := range p.statements {
@@ -51,6 +54,9 @@ func (s *statement) actionWarnings() (warnings []string) {
 		case unknownAdminAction(g):
 			warnings = append(warnings, fmt.Sprintf("the action %+.80q is unknown, so naming it has no effect", g))
 		case !s.restricts(s.actions.not):
+			if intended := intendedAction(g); needed == 0 && intended != "" {
+				warnings = append(warnings, fmt.Sprintf("the action %+.80q is unknown, so naming it allows nothing: did you mean %q?", g, intended))
+			}
 		case needed == 0:
 			warnings = append(warnings, fmt.Sprintf("no request needs the action %+.80q, so naming it restricts nothing", g))
 		case s.deny && !s.resources.not && named != 0 && named&needed == 0:
@@ -58,6 +64,19 @@ func (s *statement) actionWarnings() (warnings []string) {
 		}
 	}
 	return warnings
+}
+
+// intendedAction returns the S3 action of which g is a likely misspelling, or "".
+func intendedAction(g glob) string {
+	name, ofS3 := strings.CutPrefix(g.text, "s3:")
+	wildcard := strings.IndexByte(name, anyText) >= 0 || strings.IndexByte(name, anyRune) >= 0
+	if !ofS3 || wildcard || actionKnown(g.text) {
+		return ""
+	}
+	if nearest := userinput.Nearest(name, strings.Fields(bucketActionNames+" "+objectActionNames+" ListAllMyBuckets")); nearest != "" {
+		return "s3:" + nearest
+	}
+	return ""
 }
 
 func (s *statement) resourceWarnings() (warnings []string) {

@@ -18,6 +18,8 @@ func TestWarningsNameRestrictionsThatCannotMatch(t *testing.T) {
 		deny + `"Action":"s3:ForceDeleteBucket"`:                                           `"s3:forcedeletebucket"`,
 		deny + `"Action":"iam:CreateAccesKey"`:                                             `"iam:createacceskey"`,
 		deny + `"Action":"admin:*"`:                                                        `"admin:*"`,
+		allow + `"Action":"s3:GetObjekt"`:                                                  `did you mean "s3:GetObject"?`,
+		allow + `"Action":["s3:ListAllMyBuckets","s3:ReplicateTags","s3:GetObjek*"]`:       "",
 		allow + `"NotAction":"s3:Delte*"`:                                                  `"s3:delte*"`,
 		allow + `"Action":"ais-admin:View"`:                                                `"ais-admin:view"`,
 
