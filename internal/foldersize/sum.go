@@ -47,7 +47,11 @@ func (p *Page) addEntries(r Range, entries []ais.ListEntry) {
 		if slash := strings.IndexByte(e.Name[len(r.Prefix):], '/'); slash >= 0 {
 			folder = e.Name[:len(r.Prefix)+slash+1]
 		}
-		p.add(folder, Size{Objects: 1, Bytes: e.Size, Saved: e.Saved})
+		size := Size{Objects: 1, Bytes: e.Size, Saved: e.Saved}
+		if e.Size == 0 && strings.HasSuffix(e.Name, "/") { // it only makes its folder appear
+			size.Objects = 0
+		}
+		p.add(folder, size)
 	}
 }
 

@@ -26,6 +26,15 @@ func listerOf(keys []string) Lister {
 	}
 }
 
+func TestFolderMarkersAreNoObjects(t *testing.T) {
+	entries := []ais.ListEntry{{Name: "p/"}, {Name: "p/data/", Size: 5}, {Name: "p/empty/"}, {Name: "p/zero"}}
+	got, err := Sum(Range{Prefix: "p/", Pages: 1}, func(string) (*ais.ListPage, error) { return &ais.ListPage{Entries: entries}, nil })
+	want := map[string]Size{"": {Objects: 1}, "p/data/": {Objects: 1, Bytes: 5}, "p/empty/": {}}
+	if err != nil || !maps.Equal(got.Folders, want) {
+		t.Errorf("got %v, %v, want %v", got.Folders, err, want)
+	}
+}
+
 func TestPagesCountEachKeyOnce(t *testing.T) {
 	for name, sourceOf := range map[string]func(i int) int{
 		"even":           func(i int) int { return i % 3 },
