@@ -311,12 +311,28 @@ paths:
                   result: {type: string, enum: [equal, stored, wanted, newer, locked]}
                   parts: {type: array, items: {type: integer}, description: The parts that have arrived of a version that is wanted.}
         default: {$ref: "#/components/responses/Error"}
+  /v1/buckets/{bucket}/actions:
+    get:
+      tags: [buckets]
+      operationId: getFolderActions
+      summary: List the changes that the caller may be allowed below a prefix
+      description: >
+        It considers `s3:PutObject`, `s3:PutObjectTagging`, `s3:DeleteObject`, `s3:DeleteObjectVersion` and `ais:RollbackBucket`.
+        An action is left out if no key below the prefix would allow it. A listed one can still be refused for some keys. No permission is needed.
+      parameters:
+        - {$ref: "#/components/parameters/bucket"}
+        - {name: prefix, in: query, schema: {type: string}}
+      responses:
+        "200":
+          description: The actions.
+          content: {application/json: {schema: {$ref: "#/components/schemas/FolderActions"}}}
+        default: {$ref: "#/components/responses/Error"}
   /v1/buckets/{bucket}/sizes:
     get:
       tags: [buckets]
       operationId: getFolderSizes
       summary: Add up the current objects below a prefix, by folder
-      description: Requires `s3:ListBucket` for the prefix, without a delimiter. While a reply has `next`, ask again and add up the figures.
+      description: Requires `s3:ListBucket` for the prefix, without a delimiter. While a reply has `next`, ask again and add up the figures. An empty key that ends with a slash marks a folder, and is not counted.
       parameters:
         - {$ref: "#/components/parameters/bucket"}
         - {name: prefix, in: query, schema: {type: string}}
@@ -367,6 +383,7 @@ paths:
       parameters:
         - {name: size, in: query, description: "Such as `1.5 GiB`.", schema: {type: string}}
         - {name: period, in: query, description: "Such as `7d`.", schema: {type: string}}
+        - {name: bucket, in: query, description: The request fails if no bucket can have this name., schema: {type: string}}
       responses:
         "200":
           description: The values. One that is absent or `off` is 0.
@@ -539,6 +556,7 @@ paths:
                 properties:
                   objects: {type: integer}
                   bytes: {type: integer, format: int64}
+                  escaped: {type: integer, description: The number of objects whose names are percent-encoded in the file.}
         "404": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
   /v1/buckets/{bucket}/changes:
@@ -2361,6 +2379,12 @@ components:
       properties:
         bucket: {type: string}
         prefix: {type: string, description: Empty for the whole bucket.}
+    FolderActions:
+      type: object
+      additionalProperties: false
+      required: [actions]
+      properties:
+        actions: {type: array, items: {type: string}}
     FolderList:
       type: object
       additionalProperties: false
@@ -2761,6 +2785,7 @@ components:
       required: [devices]
       properties:
         devices: {type: array, items: {$ref: "#/components/schemas/Device"}}
+        portal: {type: string, description: The address of an iSCSI portal. Absent while none is known.}
     DeviceCreate:
       type: object
       additionalProperties: false
@@ -2817,6 +2842,8 @@ components:
         undo: {type: string, description: "How long the bucket keeps what is overwritten or deleted, such as `7d`. Absent if it has no undo."}
         compression: {type: string, enum: [zstd], description: The compression of new writes. Absent if it is off.}
         expect_write: {type: string, description: "How long the bucket may go without a write before the cluster warns, such as `26h`. Absent if it is off."}
+        last_write: {type: string, format: date-time, description: "With `expect_write`, the time of the last write, up to a minute early, or else when the bucket got that property."}
+        write_overdue: {type: boolean, description: "The bucket has had no write for longer than `expect_write`."}
         trim_slashes: {type: boolean, description: S3 requests ignore the leading slashes of a key.}
         ownership: {type: string, enum: [BucketOwnerEnforced, BucketOwnerPreferred, ObjectWriter], description: The object ownership that is in force.}
         acls: {type: string, enum: [auto, enabled, disabled, ignored], description: "What the bucket does with ACLs. With `auto`, those of objects apply, and the bucket's owner owns every object."}
@@ -3703,6 +3730,7 @@ components:
               scope: {type: string, enum: [cluster, bucket, volume, target]}
               startable: {type: boolean, description: An operator can start this kind. Other kinds start automatically.}
               bucket_optional: {type: boolean, description: "The kind takes a bucket, and covers all buckets without one."}
+              admin_only: {type: boolean, description: The right to manage jobs is not enough to start this kind.}
               parameters:
                 type: array
                 items:

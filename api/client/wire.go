@@ -48,6 +48,9 @@ type Bucket struct {
 	Compression string `json:"compression,omitempty"`
 	// ExpectWrite is how long the bucket may go without a write before the cluster warns, such as "26h".
 	ExpectWrite string `json:"expect_write,omitempty"`
+	// With ExpectWrite, LastWrite is the time from which it counts, and WriteOverdue is set once it has passed.
+	LastWrite    time.Time `json:"last_write,omitzero"`
+	WriteOverdue bool      `json:"write_overdue,omitempty"`
 	// TrimSlashes is set if S3 requests for the key /a mean a.
 	TrimSlashes bool `json:"trim_slashes,omitempty"`
 	// Ownership is S3's object ownership. ACLs is "auto", "enabled", "disabled" or "ignored".

@@ -48,6 +48,7 @@ type DeviceSession struct {
 // DeviceList is all devices by name.
 type DeviceList struct {
 	Devices []Device `json:"devices"`
+	Portal  string   `json:"portal,omitempty"` // the address of an iSCSI portal, if there is any
 }
 
 // DeviceCreate creates a device. It has either a Size or a Source.

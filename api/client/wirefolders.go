@@ -10,3 +10,8 @@ type Folder struct {
 type FolderList struct {
 	Folders []Folder `json:"folders"`
 }
+
+// FolderActions is the reply of GET /v1/buckets/{bucket}/actions.
+type FolderActions struct {
+	Actions []string `json:"actions"` // the changes that the caller may be allowed below the prefix
+}

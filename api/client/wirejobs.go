@@ -49,6 +49,8 @@ type XactionKind struct {
 	Parameters []XactionParameter `json:"parameters"`
 	// BucketOptional: the kind takes a bucket, and covers all buckets without one.
 	BucketOptional bool `json:"bucket_optional,omitempty"`
+	// AdminOnly is set if the right to manage jobs is not enough to start the kind.
+	AdminOnly bool `json:"admin_only,omitempty"`
 }
 
 // XactionParameter is a parameter of a kind.

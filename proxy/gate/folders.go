@@ -76,3 +76,19 @@ func (f folderListing) Fact(key string) []string {
 	}
 	return f.request.Fact(key)
 }
+
+// PossibleChanges returns those of the common changes to objects that the caller may be allowed below a prefix. It leaves
+// an action out only if no key and no condition would allow it, so a request for one of the others can still be refused.
+func (c *Caller) PossibleChanges(b *ais.Bucket, prefix string) []string {
+	inquiry := Inquiry{Asker: c, User: c.identity.User, session: c.identity.Session}
+	possible := []string{}
+	for _, action := range [...]string{PutObject, putTagging, DeleteObject, versionActions[DeleteObject]} {
+		if _, v := inquiry.Search(action, b, prefix); v.Allowed || len(v.Conditions) > 0 {
+			possible = append(possible, action)
+		}
+	}
+	if c.FollowsRollback(b, prefix) {
+		possible = append(possible, rollbackBucket)
+	}
+	return possible
+}

@@ -74,3 +74,38 @@ func TestFoldersAreNamedForTheCallerAndCanBeListed(t *testing.T) {
 		}
 	}
 }
+
+func TestPossibleChangesLeaveOutOnlyWhatMustFail(t *testing.T) {
+	allow := func(action, path string) string {
+		return `"Effect":"Allow","Action":"` + action + `","Resource":"arn:aws:s3:::` + path + `"`
+	}
+	const all = "s3:PutObject s3:PutObjectTagging s3:DeleteObject s3:DeleteObjectVersion"
+	for name, c := range map[string]struct {
+		own           []string
+		session, want string
+	}{
+		"a reader":          {own: []string{allow("s3:Get*", "team/*")}},
+		"another folder":    {own: []string{allow("s3:*", "team/b/*")}},
+		"this folder":       {own: []string{allow("s3:*", "team/a/*")}, want: all},
+		"a subfolder":       {own: []string{allow("s3:DeleteObject", "team/a/tmp/*")}, want: "s3:DeleteObject"},
+		"some names":        {own: []string{allow("s3:PutObject", "team/*.csv")}, want: "s3:PutObject"},
+		"a condition":       {own: []string{allow("s3:PutObject", "team/*") + `,"Condition":{"StringEquals":{"s3:x-amz-acl":"private"}}`}, want: "s3:PutObject"},
+		"everything":        {own: []string{allow("*", "team*")}, want: all + " ais:RollbackBucket"},
+		"a narrow session":  {own: []string{allow("*", "team*")}, session: allow("s3:PutObject", "team/a/in/*"), want: "s3:PutObject"},
+		"a reading session": {own: []string{allow("*", "team*")}, session: allow("s3:Get*", "team/*")},
+	} {
+		g := New(Config{Buckets: teamBucket{}, Users: userTable{}, Judge: access.NewJudge(access.BucketOwnerEnforced)})
+		id := auth.Identity{Kind: auth.Header, User: &access.User{ID: "alice", Name: "alice"}}
+		for _, statement := range c.own {
+			id.User.Policies = append(id.User.Policies, parsed(t, statement))
+		}
+		if c.session != "" {
+			id.Session = &auth.Session{Policy: parsed(t, c.session)}
+		}
+		caller := g.NewCaller()
+		caller.Reset(t.Context(), id, Recorded{}, time.Now())
+		if got := strings.Join(caller.PossibleChanges(teamBucket{}.Buckets()[0], "a/"), " "); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}

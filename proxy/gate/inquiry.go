@@ -16,6 +16,8 @@ type Inquiry struct {
 	Asker *Caller
 	User  *access.User        // nil: anonymous
 	Given map[string][]string // values of lower-case condition keys
+
+	session *auth.Session // of an asker who asks about itself, whose policy then applies too
 }
 
 // Verdict is the answer to an Inquiry.
@@ -112,7 +114,7 @@ func (q Inquiry) caller() *Caller {
 		delete(facts, "s3:authtype")
 		delete(facts, "s3:signatureversion")
 	}
-	c.Reset(q.Asker.ctx, auth.Identity{User: q.User, Root: q.User != nil && q.User.Root}, facts, q.Asker.now)
+	c.Reset(q.Asker.ctx, auth.Identity{User: q.User, Root: q.User != nil && q.User.Root, Session: q.session}, facts, q.Asker.now)
 	c.request.Why = &c.why
 	return c
 }
@@ -168,7 +170,7 @@ const searchedMax = 200
 // policies name below it, and reads no object. Without success, a verdict with Conditions says which could change that.
 func (q Inquiry) Search(action string, b *ais.Bucket, prefix string) (key string, v Verdict) {
 	c := q.caller()
-	policies := slices.Clip(q.User.Policies)
+	policies := slices.Concat(q.User.Policies, c.narrowing())
 	if rules, err := c.gate.config.Judge.Rules(b); err == nil && rules.Policy != nil { // unreadable rules let nobody in
 		policies = append(policies, rules.Policy)
 	}

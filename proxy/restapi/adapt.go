@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"strings"
 	"time"
 
 	"github.com/go-chi/chi/v5"
@@ -45,7 +46,8 @@ func (h *Handler) adapt(ctx *fasthttp.RequestCtx, who *asked, path, query []byte
 	if err != nil {
 		return err
 	}
-	u, err := url.ParseRequestURI(string(path))
+	// chi does not decode the names in a path, and browsers escape the @ of BUCKET@SNAPSHOT.
+	u, err := url.ParseRequestURI(strings.ReplaceAll(string(path), "%40", "@"))
 	if err != nil {
 		return ais.Errorf(ais.Invalid, "malformed path: %w", err)
 	}

@@ -62,9 +62,11 @@ func TestStatusNamesOverdueBuckets(t *testing.T) {
 	}
 	s.exchange(t, "PATCH /v1/buckets/backups", `{"expect_write":"26h"}`, 200, `"expect_write":"26h"`)
 	s.exchange(t, "GET /v1/cluster", "", 200, "!expects a write")
+	s.exchange(t, "GET /v1/buckets/backups", "", 200, "!write_overdue")
 	b, _ := s.state.View().Bucket("backups")
 	s.fleet.propose(t, control.BucketWritten{ID: b.ID, TimeUnix: time.Now().Add(-27 * time.Hour).UnixMilli()})
 	s.exchange(t, "GET /v1/cluster", "", 200, "bucket backups expects a write every 26h, but has had none since")
+	s.exchange(t, "GET /v1/buckets/backups", "", 200, `"write_overdue":true`)
 	s.exchange(t, "PATCH /v1/buckets/backups", `{"expect_write":"2d"}`, 200, `"expect_write":"2d"`)
 	s.exchange(t, "GET /v1/cluster", "", 200, "!expects a write")
 	s.exchange(t, "PATCH /v1/buckets/backups", `{"expect_write":"1d"}`, 200, "")

@@ -26,4 +26,6 @@ func visitFolders(t *testing.T, s *service, c *api.Client) {
 	s.wantReply(t, "POST", "/v1/buckets/tree/bulk/"+x.ID+"/stop", "", http.StatusOK, "aborted")
 	s.wantReply(t, "GET", "/v1/parse?size=5+MB&period=30D", "", http.StatusOK, "2592000")
 	s.wantReply(t, "GET", "/v1/parse?size=lots", "", http.StatusBadRequest, "is not a size")
+	s.wantReply(t, "GET", "/v1/parse?bucket=a..b", "", http.StatusBadRequest, "both sides of a dot")
+	s.wantReply(t, "GET", "/v1/buckets/tree/actions?prefix=a/", "", http.StatusOK, `"s3:PutObject"`)
 }

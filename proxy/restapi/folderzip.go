@@ -23,6 +23,7 @@ const zipPattern = "/v1/buckets/{bucket}/zip"
 type zipSize struct {
 	Objects int   `json:"objects"`
 	Bytes   int64 `json:"bytes"`
+	Escaped int   `json:"escaped,omitempty"` // the objects whose names are percent-encoded in the file
 }
 
 // serveZip answers with the objects below a prefix as a zip file.
@@ -49,7 +50,7 @@ func (h *Handler) serveZip(who *asked, bucket string, query []byte) error {
 	if dry {
 		objects, bytes := archive.Size()
 		ctx.Response.Header.SetContentType(contentJSON)
-		ctx.Response.SetBodyRaw(mustJSON(zipSize{objects, bytes}))
+		ctx.Response.SetBodyRaw(mustJSON(zipSize{objects, bytes, archive.Escaped()}))
 		return nil
 	}
 	name := strings.TrimSuffix(folder.prefix, "/")

@@ -60,6 +60,8 @@ func visitSnapshots(t *testing.T, s *service) {
 	want(http.StatusCreated, "POST", "/past/snapshots", `{"name":"one"}`, "past--one")
 	want(http.StatusCreated, "POST", "/past/snapshots", `{"name":"two"}`, "past--two")
 	want(http.StatusOK, "GET", "/past/snapshots", "", "past--one")
+	want(http.StatusOK, "GET", "/past%40one/sizes", "", `"objects"`)
+	want(http.StatusOK, "GET", "/past%40one/actions", "", `"actions":[]`)
 
 	want(http.StatusOK, "GET", "/past/rollback?snapshot=one", "", `"delete"`)
 	want(http.StatusNotFound, "GET", "/past/rollback?snapshot=three", "", "no snapshot")

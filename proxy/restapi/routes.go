@@ -61,6 +61,7 @@ var routes = [...]route{
 	{http.MethodDelete, "/v1/buckets/{bucket}", ownCheck, noBody, (*Handler).deleteBucket},
 	{http.MethodGet, "/v1/buckets/{bucket}/usage", ownCheck, 0, (*Handler).getUsage},
 	{http.MethodGet, "/v1/buckets/{bucket}/sizes", ownCheck, 0, getSizes},
+	{http.MethodGet, "/v1/buckets/{bucket}/actions", ownCheck, 0, getFolderActions},
 	{http.MethodPost, "/v1/buckets/{bucket}/bulk", ownCheck, 0, startBulk},
 	{http.MethodPost, "/v1/buckets/{bucket}/bulk/{id}/stop", ownCheck, 0, stopBulk},
 	{http.MethodGet, "/v1/buckets/{bucket}/retained", ownCheck, 0, getRetained},

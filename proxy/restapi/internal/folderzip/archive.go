@@ -32,6 +32,7 @@ type Archive struct {
 	source  Source
 	members []member
 	bytes   int64
+	escaped int
 }
 
 // member is an object and its name in the archive. The name of a directory ends with a slash.
@@ -63,6 +64,9 @@ func New(prefix string, source Source) (*Archive, error) {
 			if other, taken := keyOf[name]; taken {
 				return nil, ais.Errorf(ais.Invalid, "the objects %q and %q would have the same name in a zip file", other, e.Name)
 			}
+			if name != e.Name[parentLength:] {
+				a.escaped++
+			}
 			keyOf[name], a.members, a.bytes = e.Name, append(a.members, member{e.Name, name}), a.bytes+e.Size
 		}
 	}
@@ -91,6 +95,9 @@ func safeName(key string, size int64) string {
 
 // Size returns the number of objects and their bytes when they were listed.
 func (a *Archive) Size() (objects int, bytes int64) { return len(a.members), a.bytes }
+
+// Escaped returns the number of objects whose names were changed, so that extracting them is safe.
+func (a *Archive) Escaped() int { return a.escaped }
 
 // Write writes the zip file. It fails if an object has become unreadable or was deleted.
 func (a *Archive) Write(ctx context.Context, w io.Writer) error {
