@@ -1,8 +1,8 @@
 // Access ends with the folder that it was given to, and a form changes only what the user has changed.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { atBothWidths, button, fits, open, see, submit, topDialog, visit } from "./browser.js";
-import { ais, createBucket, endpoint, put, rest } from "./cluster.js";
+import { atBothWidths, button, fits, open, resized, see, signIn, submit, topDialog, visit } from "./browser.js";
+import { ais, createBucket, endpoint, put, rest, root } from "./cluster.js";
 
 atBothWidths("a public folder is marked, and its name is closed when it goes", async (t, options, width) => {
   const name = `closing-${width}`;
@@ -66,6 +66,42 @@ test("saving a user or group changes only what was edited", async (t) => {
   assert.deepEqual([group.disabled, group.policies], [true, ofGroup]);
   await rest("DELETE", `/groups/${name}`);
   await rest("DELETE", `/users/${name}`);
+});
+
+test("a disabled group shows on its members, and locks an administrator out only after a confirmation", async (t) => {
+  await rest("PUT", "/groups/admins", { policies: ["admin"] });
+  const { access_key: access, secret_key: secret } = await rest("POST", "/users", { name: "gus", groups: ["admins"] });
+  const own = await open(t, "access/keys", { key: { access, secret } });
+  await button(own, `Rotate ${access}`).waitFor();
+  assert.equal(await own.getByRole("button", { name: root.access }).count(), 0);
+  await own.getByRole("link", { name: "Groups" }).click();
+  await button(own, "Edit admins").click();
+  await topDialog(own).getByLabel("Disabled").check();
+  await resized(own, "own-group", () => see(topDialog(own), "this locks you out"));
+  await submit(own, {}, "admins");
+
+  await button(own, "Sign out").click();
+  async function signInFails(reason) {
+    await own.getByLabel("Access key", { exact: true }).fill(access);
+    await own.getByLabel("Secret key").fill(secret);
+    await button(own, "Sign in").click();
+    await see(own.getByRole("alert"), reason);
+  }
+  await signInFails("one of your groups is disabled");
+
+  await signIn(own);
+  await visit(own, "access");
+  await see(own.getByRole("row", { name: "gus" }), "Group disabled");
+  await button(own, "gus").click();
+  await resized(own, "member", () => see(topDialog(own), "The group admins is disabled"));
+  await visit(own, "access/keys");
+  await resized(own, "keys", () => own.getByRole("row", { name: new RegExp(`${access}.*never.*Group disabled`, "i") }).waitFor());
+
+  await rest("PATCH", "/users/gus", { disabled: true });
+  await button(own, "Sign out").click();
+  await signInFails("it or its user is disabled");
+  await rest("DELETE", "/users/gus");
+  await rest("DELETE", "/groups/admins");
 });
 
 test("a setting is not saved after someone else's change", async (t) => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { button, fill, goTo, jobState, open, refused, region, see, submit, topDialog, fits, visit } from "./browser.js";
+import { button, fill, goTo, jobState, open, refused, region, resized, see, submit, topDialog, fits, visit } from "./browser.js";
 import { ais, createBucket, endpoint, keysOf, put, rest, s3, nodes } from "./cluster.js";
 
 test("jobs are started and followed, and a failure shows its reason", async (t) => {
@@ -20,6 +20,14 @@ test("jobs are started and followed, and a failure shows its reason", async (t) 
   }
   await see(page.getByRole("alert"), "new/1");
   assert.deepEqual(await keysOf("work"), ["new/1"]);
+
+  // The cluster finds a duplicate only while the first job runs, so the reply is made up.
+  const job = await rest("GET", `/xactions/${page.url().split("/").at(-1)}`);
+  const json = { ...job, id: "again", state: "duplicate", duplicate_of: job.id };
+  await page.route("**/v1/xactions/again", (route) => route.fulfill({ json }));
+  await visit(page, "jobs/again");
+  await see(page, "The same work had already been started.");
+  await see(jobState(page), "Failed");
 });
 
 test("policies, users and keys are managed", async (t) => {
@@ -33,8 +41,13 @@ test("policies, users and keys are managed", async (t) => {
   await fill(page, { "Policy document": "" });
   await button(page, "Read one bucket").click();
   await see(topDialog(page), "in place of BUCKET");
-  await fill(page, { "Policy document": (await page.getByLabel("Policy document").inputValue()).replaceAll("BUCKET", "work") });
+  await fill(page, {
+    "Policy document": (await page.getByLabel("Policy document").inputValue())
+      .replaceAll("BUCKET", "work")
+      .replace("GetObjectTagging", "GetObjektTagging"),
+  });
   await submit(page);
+  await see(page.locator(".toasts"), 'did you mean "s3:GetObjectTagging"?');
   await button(page, "Edit auditors").waitFor();
 
   await page.getByRole("link", { name: "Users" }).click();
@@ -51,6 +64,7 @@ test("policies, users and keys are managed", async (t) => {
   assert.equal((await rest("GET", "/keys?user=ada")).keys[0].disabled, true);
   await page.getByRole("link", { name: "Users" }).click();
   await button(page, "Edit ada").click();
+  await refused(page, { "Size limit": "500" }, "Give the size a unit");
   await submit(page, { "Size limit": "5 GiB" });
   await see(page.getByRole("table"), /^5(\.0+)? GiB$/);
   await button(page, "Disable ada").click();
@@ -76,6 +90,14 @@ test("policies, users and keys are managed", async (t) => {
   await button(page, "Remove ada").click();
   await submit(page, {}, "ada");
   await assert.rejects(rest("GET", "/users/ada"), /NotFound/);
+  await rest("DELETE", "/policies/auditors");
+
+  await visit(page, "logs/audit?search=user+ada");
+  await resized(page, "audit-users", async () => {
+    for (const verb of ["Create", "Change", "Disable", "Enable", "Remove"])
+      await button(page, `${verb} user ada`).first().waitFor();
+    await see(page.getByRole("table"), "quota_bytes=5368709120");
+  });
 });
 
 test("a new user gets a bucket in one step, and sees the endpoint", async (t) => {
@@ -102,8 +124,11 @@ test("a new user gets a bucket in one step, and sees the endpoint", async (t) =>
   assert.equal((await rest("GET", "/buckets/existing")).owner_name, "root");
 
   await button(page, "Create a user").click();
-  await submit(page, { Name: "pia", Bucket: "two..dots" });
-  await see(topDialog(page), "pia has no access to two..dots yet");
+  await refused(page, { Name: "pia", Bucket: "two..dots" }, "both sides of a dot");
+  await assert.rejects(rest("GET", "/users/pia"), /NotFound/);
+  await page.route("**/v1/buckets", (route) => route.fulfill({ status: 500 }));
+  await submit(page, { Bucket: "of-pia" });
+  await see(topDialog(page), "pia has no access to of-pia yet");
   assert.equal((await topDialog(page).getByLabel("Secret key").inputValue()).length, 40);
 });
 
@@ -122,8 +147,8 @@ test("a setting is validated, changed and reset", async (t) => {
   await visit(page, `settings?search=vacuum.garbage&node=${nodes[1].id}`);
   await see(row, "From the cluster");
   await fits(page, "settings");
-  await visit(page, "logs/audit");
-  await see(page, "vacuum.garbage=45%");
+  await visit(page, `logs/audit?search=${encodeURIComponent("vacuum.garbage=45%")}`);
+  await see(page.getByRole("table"), "vacuum.garbage=45%");
   await visit(page, "settings");
   await button(row, "Reset to the default").click();
   await see(page, "vacuum.garbage was reset.");

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { button, fill, goTo, open, region, see, submit, topDialog } from "./browser.js";
+import { button, fill, goTo, open, region, resized, see, submit, topDialog } from "./browser.js";
 import { createBucket, endpoint, eventually, nodes, put, read, rest, root, s3 } from "./cluster.js";
 
 test("a bucket is created, configured and deleted", async (t) => {
@@ -99,7 +99,7 @@ test("encryption, CORS and notifications are edited, and the changes are in the 
   assert.match(await s3("GET", "/site?encryption="), /AES256.*SSE-C/s);
 
   await button(page, "Add a CORS rule").click();
-  await submit(page, { Origins: "https://a.example", PUT: true });
+  await submit(page, { Origins: "https://A.Example:443", PUT: true });
   await button(page, "Add a CORS rule").click();
   await submit(page, { Origins: "https://b.example" });
   await button(page, "Remove https://b.example").click();
@@ -123,6 +123,10 @@ test("encryption, CORS and notifications are edited, and the changes are in the 
   await goTo(page, "Logs");
   await page.getByLabel("Search the entries").fill("changed notify.webhooks");
   for (const { ports } of nodes) await see(page.getByRole("table"), `127.0.0.1:${ports.public}`);
+  await resized(page, "server-log", async () => {
+    const { width } = await page.getByRole("columnheader", { name: "Message" }).boundingBox();
+    assert.ok(width > 300, `the messages have ${width} pixels`);
+  });
   await page.getByRole("link", { name: "Audit log" }).click();
   await page.getByLabel("Search the entries").fill("site encryption");
   await button(page, "PutBucketEncryption").click();
@@ -131,11 +135,12 @@ test("encryption, CORS and notifications are edited, and the changes are in the 
 
 test("a bucket gets a backend, shows its hits and misses, and warns that deletes reach the backend", async (t) => {
   await createBucket("dataset");
-  await createBucket("nearby");
+  await createBucket("nearby", { trim_slashes: true }); // as under `ais server`
   await put("dataset", "a.txt", "cached");
   await rest("POST", "/remotes", { name: "store", url: endpoint, access_key: root.access, secret_key: root.secret });
   const page = await open(t, "buckets/nearby");
   await button(page, "Edit Backend").click();
+  await resized(page, "backend", () => see(topDialog(page), "no longer ignores a leading slash"));
   await submit(page, { Location: "store/dataset", "Size limit": "2 GiB", "Maximum age": "10m" });
   await see(region(page, "Backend"), "After 10m");
   for (let i = 0; i < 2; i++) assert.equal(await read("nearby", "a.txt"), "cached");

@@ -10,7 +10,7 @@ test("a block device is created, resized, snapshotted, cloned and removed", asyn
     const device = await rest("GET", `/devices/${name}`);
     return [device.size, device.chunk_size, device.initiators, device.chap_user];
   };
-  await see(page, "ais dev --iscsi");
+  await see(page, /^A device takes space only where it is written\.\s*$/); // and no advice to turn iSCSI on
   await button(page, "Create a device").click();
   await fill(page, { Name: "vm1", Size: "large", "Chunk size": "65536", "Allowed initiators": initiators.join(", ") });
   await button(page, "Create").click();
@@ -25,6 +25,8 @@ test("a block device is created, resized, snapshotted, cloned and removed", asyn
   await submit(page, { Name: "base" });
   await button(page, "Clone base").click();
   await submit(page, { Name: "vm2" });
+  await page.goBack(); // the secret stays
+  await page.getByRole("heading", { name: "Block devices" }).waitFor();
   assert.equal((await topDialog(page).getByLabel("CHAP secret", { exact: true }).inputValue()).length, 16);
   await fits(page, "chap");
   await button(page, "Done").click();

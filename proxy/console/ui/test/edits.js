@@ -1,7 +1,7 @@
 // No save undoes another's change, and nothing is more open than the page says.
 import assert from "node:assert/strict";
 import { atBothWidths, button, fits, open, refused, region, see, submit, topDialog, visit } from "./browser.js";
-import { ais, createBucket, endpoint, put, rest, s3 } from "./cluster.js";
+import { ais, createBucket, endpoint, eventually, put, rest, s3 } from "./cluster.js";
 
 atBothWidths("a save is refused after someone else's change", async (t, options, width) => {
   const name = `edits-${width}`;
@@ -124,6 +124,8 @@ atBothWidths("the cluster reads periods, and its warnings and savings are shown"
   await region(page, "Expected writes").scrollIntoViewIfNeeded();
   await fits(page, "properties");
 
+  await rest("PATCH", `/buckets/${name}`, { expect_write: "1s" });
+  await eventually(async () => assert.ok((await rest("GET", `/buckets/${name}`)).write_overdue));
   await page.route(/\/v1\/buckets(\?|$|\/claims-\w+(\/sizes\?|$))/, async (route) => {
     const json = await (await route.fetch()).json();
     for (const bucket of json.buckets ?? [json]) (bucket.usage ?? bucket).saved_bytes = 3072;
@@ -132,6 +134,7 @@ atBothWidths("the cluster reads periods, and its warnings and savings are shown"
   for (const route of ["buckets", `buckets/${name}`, `objects/${name}`]) {
     await visit(page, route);
     await see(page, "3 KiB saved");
+    if (route.startsWith("buckets")) await see(page, /^(Write overdue|Overdue)$/);
     await fits(page, "saved-" + route.replace(/\/.*/, "-one"));
   }
   await button(page, "Folder sizes").click();

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createHash, randomBytes } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
-import { atBothWidths, button, fits, open, refused, resized, see, submit, topDialog, visit } from "./browser.js";
+import { atBothWidths, button, fits, open, refused, region, resized, see, submit, topDialog, visit } from "./browser.js";
 import { ais, createBucket, endpoint, keysOf, put, read, rest, s3 } from "./cluster.js";
 
 /** Reads an uncompressed zip file through its central directory. */
@@ -28,6 +28,7 @@ test("a folder is downloaded as a zip, and only if every object may be read", as
   for (const [name, content] of Object.entries(files)) await put("album", `2026/${name}`, content);
   await s3("PUT", "/album?encryption=", encryption);
   await put("album", "2026/trip/sealed", (files["trip/sealed"] = randomBytes(1 << 17).toString("hex")));
+  await put("album", "2026/odd/...", "dots");
   await put("album", "2026/work/a", "a");
   await put("album", "2026/work/secret", "secret");
   const Statement = [
@@ -49,6 +50,8 @@ test("a folder is downloaded as a zip, and only if every object may be read", as
   const download = await started;
   assert.equal(download.suggestedFilename(), "trip.zip");
   assert.deepEqual(unzip(await readFile(await download.path())), files);
+  await button(page, "Download odd/").click();
+  await see(page, "The zip file percent-encodes 1 name");
   await button(page, "Download work/").click();
   await see(page, /2026\/work\/secret.*not authorized/);
 
@@ -75,6 +78,8 @@ test("objects and folders are copied and renamed, and nothing is replaced or los
   await button(page, "a + b.txt").click();
   await button(page, "Rename").click();
   await refused(page, { "New name": "taken.txt" }, "“taken.txt” exists");
+  await refused(page, { "New name": "/" }, "Choose another name");
+  await refused(page, { "New name": "../c.txt" }, "No part of a name can be");
   await submit(page, { "New name": "c.txt" });
   await page.getByRole("heading", { name: "c.txt" }).waitFor();
   await see(topDialog(page), "kept");
@@ -99,6 +104,25 @@ test("objects and folders are copied and renamed, and nothing is replaced or los
   await button(page, "Rename c.txt").click();
   await refused(page, { "New name": "d.txt" }, "It was changed during the copy");
   assert.deepEqual([await read("moves", "c.txt"), await read("moves", "d.txt")], ["another writer", "one"]);
+  await button(page, "Cancel").click();
+
+  // Another client deletes what the page still shows.
+  await page.getByLabel("Select d.txt").check();
+  for (const key of ["d.txt", "old/1"]) await rest("DELETE", `/objects/moves/${key}?redirect=false`);
+  await button(page, "Delete 1 selected").click();
+  await page.route("**/v1/buckets/moves/objects?*delimiter*", () => {}); // the list is not brought up to date
+  await submit(page, {}, "d.txt");
+  await see(page, "Deleted 0 objects. 1 object had already been deleted.");
+  for (const key of ["d.txt", "old/"]) {
+    await button(page, `Rename ${key}`).click();
+    await refused(page, { "New name": "other" }, `“${key}” no longer exists.`);
+    await button(page, "Cancel").click();
+  }
+
+  await put("moves", "busy/", "");
+  await button(page, "Rename busy/").click();
+  await submit(page, { "New name": "/" });
+  assert.deepEqual(await keysOf("moves"), ["1", "c.txt", "sub/2", "taken.txt"]);
 });
 
 atBothWidths("large selections are jobs with the user's permissions", async (t, options, width) => {
@@ -116,7 +140,10 @@ atBothWidths("large selections are jobs with the user's permissions", async (t, 
     ...options,
     key: { access: user.access_key, secret: user.secret_key },
   });
+  await button(page, "Folder sizes").click();
+  await see(page, "111 objects, 111 B in the matches");
   await button(page, "Delete all matches").click();
+  await see(topDialog(page), "The search matches 111 objects, 111 B.");
   await refused(page, { [`Type “${name}” to confirm`]: name }, /The job deleted 110 objects, but not all.*log-kept/);
   await fits(page, "matches");
 
@@ -135,8 +162,11 @@ atBothWidths("large selections are jobs with the user's permissions", async (t, 
   await see(page, "Renamed 2 objects.");
   assert.deepEqual(await keysOf(name), ["log-kept", "new/1", "new/sub/2"]);
 
+  await put(name, "new/", ""); // a folder's marker is no object
   await button(page, "Folder sizes").click();
   await see(page, "3 objects, 3 B");
+  const nameCell = await page.getByRole("cell", { name: "log-kept", exact: true }).boundingBox();
+  assert.ok(nameCell.width > 200, `the names have ${nameCell.width} pixels`);
   await see(page.getByRole("row", { name: "new/" }), "2 objects");
   await fits(page, "sizes");
   assert.match(await ais(["du", `${name}/new/`]), new RegExp(`^ *1 +1 ?B? +${name}/new/sub/\\n *2 +2 ?B? +total`, "m"));
@@ -175,15 +205,29 @@ test("a refused object or folder does not keep the rest of a selection from bein
   assert.deepEqual(await keysOf("mixed"), ["a-kept", "b-kept", "unlisted/1"]);
 });
 
-test("a user who may not read the bucket's properties is not told that a delete is final", async (t) => {
+test("a user who may not read the bucket's properties is not told that a delete is final, nor offered what must fail", async (t) => {
   await createBucket("homes", { versioning: "enabled" });
-  await put("homes", "ida/old/1", "x");
+  for (const key of ["ida/old/1", "shared/notes"]) await put("homes", key, "x");
   const user = await rest("POST", "/users", { name: "ida" });
   await ais(["bucket", "allow", "homes/ida/", "--user", "ida", "--read", "--write"]);
+  await ais(["bucket", "allow", "homes/shared/", "--user", "ida", "--read"]);
   const page = await open(t, "objects/homes?prefix=ida/", { key: { access: user.access_key, secret: user.secret_key } });
   await page.getByLabel("Select old/").check();
   await button(page, "Delete 1 selected").click();
   await see(topDialog(page), "unless the bucket has versioning");
+  await see(topDialog(page), "The folder has 1 object, 1 B.");
+  await submit(page, {}, "old");
+  await page.getByLabel("Show deleted").check();
+  await page.getByRole("link", { name: "old/ Deleted" }).waitFor();
+  assert.equal(await page.getByRole("button", { name: /^Restore/ }).count(), 0);
+
+  await visit(page, "objects/homes?prefix=shared/");
+  await button(page, "notes").waitFor();
+  await button(page, "Upload files").waitFor({ state: "detached" });
+  assert.equal(await page.getByRole("checkbox", { name: /^Select/ }).count(), 0);
+  await resized(page, "read-only", async () =>
+    assert.equal(await page.getByRole("button", { name: /^(Upload|New folder|Rename)/ }).count(), 0),
+  );
 });
 
 atBothWidths("a deleted folder is marked, shows its files, and is restored as a whole", async (t, options, width) => {
@@ -195,6 +239,9 @@ atBothWidths("a deleted folder is marked, shows its files, and is restored as a 
   const page = await open(t, `objects/${name}`, options);
   await page.getByLabel("Select gone/").check();
   await button(page, "Delete 1 selected").click();
+  await see(topDialog(page), "The versions are kept for 7d");
+  await see(topDialog(page), "The folder has 2 objects");
+  await fits(page, "delete-folder");
   await submit(page, {}, "gone");
   await see(page, "Deleted 2 objects.");
   await page.getByLabel("Show deleted").check();
@@ -210,6 +257,32 @@ atBothWidths("a deleted folder is marked, shows its files, and is restored as a 
   await see(page, "Restored 2 objects.");
   assert.deepEqual([await read(name, "gone/1"), await read(name, "gone/sub/2")], ["gone/1", "gone/sub/2"]);
   assert.equal((await rest("GET", `/buckets/${name}/usage`)).versions, 105 + 4 + 2);
+});
+
+test("deleted matches are restored at once, and other deleted objects stay deleted", async (t) => {
+  await createBucket("matches", { undo: "7d" });
+  for (const key of ["tmp-1", "tmp-2/a", "y", "z"]) {
+    await put("matches", key, key);
+    await rest("DELETE", `/objects/matches/${key}?redirect=false`);
+  }
+  const page = await open(t, "objects/matches?deleted=true&search=tmp-");
+  await button(page, "Restore all matches").click();
+  await resized(page, "restore-matches", () => see(topDialog(page), "whose key starts with “tmp-”"));
+  await submit(page);
+  assert.deepEqual(await keysOf("matches"), ["tmp-1", "tmp-2/a"]);
+
+  await page.getByLabel("Name starts with").fill("");
+  await button(page, "y Deleted").click();
+  await resized(page, "undo-versions", () => see(region(page, "Versions"), "Undo keeps each version for 7d"));
+  assert.equal(await button(page, "Delete this version").count(), 0);
+  await page.keyboard.press("Escape");
+  await button(page, "Restore y").click();
+  await see(topDialog(page), "All other versions are kept.");
+  await submit(page);
+  assert.deepEqual(await keysOf("matches"), ["tmp-1", "tmp-2/a", "y"]);
+  await button(page, "Restore all deleted").click();
+  await submit(page);
+  assert.equal(await read("matches", "z"), "z");
 });
 
 test("a copy from a snapshot says that it was cancelled or interrupted", async (t) => {

@@ -4,8 +4,23 @@ import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
 import { startBalancer } from "./balancer.js";
-import { button, fits, goTo, jobState, open, phone, refused, region, resized, see, submit, topDialog, visit } from "./browser.js";
-import { createBucket, dir, eventually, keysOf, nodes, put, read, rest } from "./cluster.js";
+import {
+  button,
+  fits,
+  goTo,
+  jobState,
+  newPage,
+  open,
+  phone,
+  refused,
+  region,
+  resized,
+  see,
+  submit,
+  topDialog,
+  visit,
+} from "./browser.js";
+import { createBucket, dir, eventually, keysOf, nodes, put, read, rest, root } from "./cluster.js";
 
 const cardOf = (page, node) => region(page, `Node ${node.id}`);
 const stateOf = async (node) => (await rest("GET", "/cluster/map")).nodes.find(({ id }) => id === node.id).state;
@@ -43,21 +58,30 @@ test("maintenance and decommission show their consequences first, and can be tak
   const local = await open(t, "logs/audit", { origin });
   await local.getByLabel("Search the entries").fill("decommission");
   await resized(local, "audit", async () => {
-    await button(local, "POST /v1/cluster/nodes/{node}/decommission (dry run)").first().waitFor();
-    assert.equal(await button(local, "POST /v1/cluster/nodes/{node}/decommission").count(), 0);
+    await button(local, `Decommission node ${nodes[2].id} (dry run)`).first().waitFor();
+    assert.equal(await button(local, `Decommission node ${nodes[2].id}`).count(), 0);
   });
 
   await button(card, "Start maintenance").click();
   await see(topDialog(page), "Effect on redundancy");
+  await see(topDialog(page), `node 127.0.0.1:${nodes[2].ports.public}`);
   assert.equal(await stateOf(nodes[2]), "alive");
   await submit(page);
   await see(card, "In maintenance");
+  assert.equal(await page.locator(".toasts .warn").count(), 0); // the dialog has shown the warnings
   await visit(local, "overview");
   await resized(local, "maintenance", async () => {
     await see(local.getByRole("alert"), "it is in maintenance");
     await region(local, "Data safety").waitFor();
     await local.getByRole("link", { name: `127.0.0.1:${nodes[0].ports.public}` }).waitFor();
   });
+  const newcomer = await newPage(t);
+  await newcomer.goto(`${origin}/_console/`);
+  await newcomer.getByLabel("Access key").fill(root.access);
+  await newcomer.getByLabel("Secret key").fill(root.secret);
+  await button(newcomer, "Sign in").click();
+  await see(newcomer.getByRole("alert"), "try another one");
+  await resized(newcomer, "sign-in", () => newcomer.getByRole("link", { name: `127.0.0.1:${nodes[0].ports.public}` }).waitFor());
   await visit(local, "nodes");
   await button(cardOf(local, nodes[2]), "End maintenance").click();
   await submit(local);

@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
-import { button, fill, fits, goTo, insecureEndpoint, open, region, see, submit, topDialog } from "./browser.js";
+import { button, fill, fits, goTo, insecureEndpoint, open, region, resized, see, submit, topDialog } from "./browser.js";
 import { ais, createBucket, dir, keysOf, put, read, rest, root, s3 } from "./cluster.js";
 
 async function drop(page, files) {
@@ -55,6 +55,14 @@ test("a cancelled upload leaves no parts, and a refused one says why", async (t)
     .locator("input[type=file][multiple]")
     .setInputFiles({ name: "x".repeat(1100), mimeType: "text/plain", buffer: Buffer.from("x") });
   await see(region(page, "Uploads"), /too long/i);
+
+  await rest("PATCH", "/buckets/cancelled", { quota_bytes: 2048 });
+  await page
+    .locator("input[type=file][multiple]")
+    .setInputFiles({ name: "big", mimeType: "text/plain", buffer: Buffer.alloc(3072) });
+  await resized(page, "quota", () => see(region(page, "Uploads"), /uses \d+ B of 2 KiB/));
+  await see(region(page, "Uploads"), "3 KiB");
+  await see(region(page, "Uploads"), /^2 failed$/);
 });
 
 test("a public object has a permanent link", async (t) => {
@@ -91,6 +99,7 @@ test("an object is shared, tagged, deleted and restored", async (t) => {
     await fill(page, fields);
     await button(page, "Create the link").click();
     assert.equal(await (await fetch(await page.getByLabel("Link", { exact: true }).inputValue())).text(), "second");
+    await see(topDialog(page), "works again once that is enabled");
     await button(topDialog(page), "Close").click();
   }
 
@@ -172,6 +181,8 @@ test("a large folder is loaded one page at a time, and pages and searches have U
   await button(page, "1129").waitFor();
   await button(page, "Previous").click();
   await button(page, "1000").waitFor();
+  await page.evaluate(() => (location.hash += "&after=logs%2F1129"));
+  await see(page, "The remaining names are on the earlier pages.");
 
   await page.getByRole("link", { name: "many" }).click();
   await page.getByLabel("Select logs/").check();

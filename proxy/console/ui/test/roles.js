@@ -27,7 +27,12 @@ test("a monitor sees the cluster and changes nothing, and an operator manages no
   assert.equal(await page.getByRole("main").getByRole("button").count(), 0);
 
   await rest("PATCH", "/users/mona", { policies: ["operator"] });
-  await page.reload();
+  await goTo(page, "Jobs"); // the new role needs no reload
+  await button(page, "Start a job").click();
+  await page.getByRole("option", { name: "vacuum" }).waitFor({ state: "attached" });
+  assert.equal(await page.getByRole("option", { name: "delete-prefix" }).count(), 0);
+  await button(page, "Cancel").click();
+  await goTo(page, "Nodes and disks");
   await button(region(page, `Node ${nodes[0].id}`), "Start maintenance").waitFor();
 });
 

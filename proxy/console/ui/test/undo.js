@@ -33,6 +33,8 @@ test("a bucket gets undo and a snapshot, is rolled back, removed and undeleted",
 
   // The snapshot can be read and copied from, and offers no change.
   await page.getByRole("link", { name: "monday" }).click();
+  await button(page, "Folder sizes").click();
+  await see(page, "3 objects, 12 B");
   await page.getByRole("link", { name: "2026/" }).click();
   await button(page, "a.txt").click();
   await see(topDialog(page).getByLabel("Preview"), "first");
@@ -70,7 +72,7 @@ test("a bucket gets undo and a snapshot, is rolled back, removed and undeleted",
     await submit(page, { Time: local.slice(0, 19).replace(/:00$/, "") }); // as the field normalizes it
   };
   await rollBackTo(Date.now() + 86_400_000);
-  await see(topDialog(page), "in the future");
+  await see(topDialog(page), /in the future: it is now \w+ \d+, \d{4}/); // in the browser's time zone
   await button(topDialog(page), "Cancel").click();
   const second = Math.ceil(Date.now() / 1000) * 1000;
   await eventually(() => assert.ok(Date.now() > second));

@@ -15,6 +15,8 @@ export async function loadCaller(signal: AbortSignal): Promise<Caller> {
   return caller;
 }
 
+export const isRoot = () => caller.root;
+
 export const may = (action: Action) => caller.root || caller.actions.includes(`ais-admin:${action}`);
 
 /** A user of an identity provider signs in without an access key, and can always get the credentials of the session. */

@@ -1,3 +1,4 @@
+import { bytes, instant } from "../lib/format";
 import { parseXML, textOf } from "./xml";
 
 /** A refusal by the cluster. Status 0 means that no reply arrived. */
@@ -23,18 +24,24 @@ export const hasStatus = (error: unknown, ...statuses: number[]) => error instan
 
 export const isTemporary = (error: unknown) => hasStatus(error, 0, 502, 503, 504);
 
+/** The cluster gives times in UTC and quotas in bytes. The console shows both as it does everywhere else. */
+const readable = (message: string) =>
+  message
+    .replace(/(?<= (?:at|now|to|until) )\d{4}-\d\d-\d\dT[\d:]{8}Z/g, (time) => (Date.parse(time) ? instant(time) : time))
+    .replace(/ uses (\d+) of (\d+) bytes/, (_, used, limit) => ` uses ${bytes(Number(used))} of ${bytes(Number(limit))}`);
+
 /** Reads an error reply of the REST API, of S3, or of a proxy in between. */
 export function errorOf(status: number, body: string): ApiError {
   const fallback = status === 403 ? "Access denied." : `The request failed with status ${status}.`;
   try {
     if (body.startsWith("{")) {
       const { error } = JSON.parse(body);
-      return new ApiError(status, error.kind, error.message);
+      return new ApiError(status, error.kind, readable(error.message));
     }
     const xml = parseXML(body);
     const tag = textOf(xml, "TagKey");
     const message = (tag && `Tag “${tag}”: `) + (textOf(xml, "Message") || fallback);
-    return new ApiError(status, textOf(xml, "Code"), message, textOf(xml, "Region"));
+    return new ApiError(status, textOf(xml, "Code"), readable(message), textOf(xml, "Region"));
   } catch {
     return new ApiError(status, "", fallback);
   }

@@ -113,6 +113,13 @@ export async function hasGrants(ref: ObjectRef, signal: AbortSignal): Promise<bo
 
 export const deleteObject = (ref: ObjectRef) => call({ method: "DELETE", path: pathOf(ref), query: { versionId: ref.version } });
 
+/** Leaves out the keys that certainly have no object. A delete would report success for those too. */
+export async function withoutMissing(bucket: string, keys: string[]): Promise<string[]> {
+  const missing = new Set<string>();
+  await inParallel(keys, 4, (key) => headObject({ bucket, key }).catch((error) => hasStatus(error, 404) && missing.add(key)));
+  return keys.filter((key) => !missing.has(key));
+}
+
 /** Deletes up to 1,000 keys, and returns a sentence for each one that it could not delete. */
 export async function deleteKeys(bucket: string, keys: string[]): Promise<string[]> {
   const failures: string[] = [];

@@ -1,8 +1,9 @@
 // The login: temporary credentials, which the vault keeps for reloads and other tabs.
 import { Store } from "../lib/store";
-import { ApiError } from "./errors";
+import { ApiError, hasStatus } from "./errors";
 import type { Credentials } from "./sigv4";
 import { clockOffset, now, send, type Reply, type Request } from "./transport";
+import type { Schema } from "./types";
 import { discardSaved, loadSaved, onSavedElsewhere, save } from "./vault";
 import { parseXML, textOf } from "./xml";
 
@@ -53,8 +54,9 @@ export async function verify(
       return { credentials, arn: textOf(await sts("Action=GetCallerIdentity", credentials), "Arn") };
     } catch (error) {
       if (!(error instanceof ApiError) || attempt === 3) throw error;
-      if (/^(InvalidAccessKeyId|SignatureDoesNotMatch)$/.test(error.code))
-        throw new Error("The access key or the secret key is wrong.", { cause: error });
+      if (error.code === "InvalidAccessKeyId")
+        throw new Error("This access key does not exist or has expired, or it or its user is disabled.", { cause: error });
+      if (error.code === "SignatureDoesNotMatch") throw new Error("The access key or the secret key is wrong.", { cause: error });
       if (error.region) credentials.region = error.region;
       else if (error.code !== "RequestTimeTooSkewed") throw error; // that reply has corrected the clock
     }
@@ -64,9 +66,25 @@ export async function verify(
 /** Exchanges an access key for temporary credentials with the same rights. */
 export async function signIn(accessKey: string, secretKey: string) {
   const { credentials } = await verify(accessKey, secretKey);
-  const reply = await sts(`Action=GetSessionToken&DurationSeconds=${lifeSeconds}`, credentials);
+  const reply = await sts(`Action=GetSessionToken&DurationSeconds=${lifeSeconds}`, credentials).catch((error) => {
+    if (!hasStatus(error, 403)) throw error;
+    const reason =
+      "Your keys are right, but you may not sign in: one of your groups is disabled, or a policy denies sts:GetSessionToken.";
+    throw new Error(reason, { cause: error });
+  });
   const field = (name: string) => textOf(reply, name);
   await startSession(field("AccessKeyId"), field("SecretAccessKey"), field("SessionToken"), field("Expiration"), { accessKey });
+}
+
+/** Reads the cluster map without a session. A node answers this even while it cannot sign anyone in. */
+export async function readMap(accessKey: string, secretKey: string): Promise<Schema["Map"]> {
+  const read = (region: string) => send({ method: "GET", path: "/v1/cluster/map" }, { accessKey, secretKey, region });
+  const reply = await read("us-east-1").catch((error) => {
+    const expected = /expecting "([\w-]+)"/.exec(error.message)?.[1];
+    if (!expected) throw error;
+    return read(expected);
+  });
+  return JSON.parse(reply.text);
 }
 
 type Holder = Partial<Pick<Session, "accessKey" | "user" | "person">>;
@@ -125,6 +143,6 @@ function endsSession(error: unknown): boolean {
   if (!(error instanceof ApiError) || error.status >= 500) return false;
   return (
     /^(ExpiredToken|InvalidToken|AuthorizationHeaderMalformed)$/.test(error.code) ||
-    /^(the (access key of the )?session token|.*the region '[^']*' is wrong)/i.test(error.message)
+    /^(the (access key of the )?session token|.*the region "[^"]*" is wrong)/i.test(error.message)
   );
 }

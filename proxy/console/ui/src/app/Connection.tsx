@@ -7,6 +7,7 @@ import { sentence } from "../lib/format";
 import { refresh, useQuery } from "../lib/query";
 import { useStore } from "../lib/store";
 import { Notice } from "../ui/Notice";
+import { OtherNodes } from "./OtherNodes";
 
 /** Says when the node that served the page is down or does not serve, and links to the other nodes. */
 export function Connection() {
@@ -18,10 +19,6 @@ export function Connection() {
   const cause = error instanceof ApiError && error.status === 503 && error.code ? error.message : undefined;
   if (online && !cause) return null;
 
-  const others = (map.data?.nodes ?? [])
-    .filter((node) => node.state === "alive" && node.addresses.public !== location.host)
-    .map((node) => node.addresses.public)
-    .slice(0, 5);
   return (
     <Notice tone="bad" title={online ? "This node does not serve objects" : `Connection to ${location.host} lost`}>
       {online ? (
@@ -29,16 +26,7 @@ export function Connection() {
       ) : (
         <p>This page shows the last known state, and reconnects by itself. The rest of the cluster may still be serving.</p>
       )}
-      {others.length > 0 && (
-        <p class="row wrap">
-          Sign in on another node:
-          {others.map((address) => (
-            <a key={address} href={`${location.protocol}//${address}/_console/${location.hash}`}>
-              {address}
-            </a>
-          ))}
-        </p>
-      )}
+      <OtherNodes map={map.data} />
     </Notice>
   );
 }

@@ -1,15 +1,34 @@
-import { signIn, signOut } from "../api/session";
+import { useState } from "preact/hooks";
+import { hasStatus } from "../api/errors";
+import { readMap, signIn, signOut } from "../api/session";
+import type { Schema } from "../api/types";
 import { discardSaved } from "../api/vault";
+import { sentence } from "../lib/format";
 import { Button } from "../ui/Button";
 import { Modal } from "../ui/Dialog";
 import { Field } from "../ui/Field";
-import { Form } from "../ui/Form";
+import { Form, type Values } from "../ui/Form";
 import { Notice } from "../ui/Notice";
 import { SecretField } from "../ui/SecretField";
 import { Brand } from "./Brand";
+import { OtherNodes } from "./OtherNodes";
 import { Providers } from "./Providers";
 
 export function SignIn() {
+  const [map, setMap] = useState<Schema["Map"]>();
+  async function submit(form: Values) {
+    const [access, secret] = [form.text("access"), form.text("secret")];
+    setMap(undefined);
+    try {
+      await signIn(access, secret);
+    } catch (error) {
+      if (!hasStatus(error, 503)) throw error;
+      setMap(await readMap(access, secret).catch(() => undefined));
+      throw new Error(`This node cannot sign you in now, so try another one. ${sentence((error as Error).message)}`, {
+        cause: error,
+      });
+    }
+  }
   return (
     <main class="signin">
       <div class="card">
@@ -17,13 +36,14 @@ export function SignIn() {
         <h1>Sign in</h1>
         <Providers />
         <p class="muted">Use an access key of this cluster.</p>
-        <Form submit="Sign in" onSubmit={(form) => signIn(form.text("access"), form.text("secret"))}>
+        <Form submit="Sign in" onSubmit={submit}>
           <Field label="Access key" name="access" required autofocus />
           <SecretField />
           {!isSecureContext && (
             <Notice tone="warn">This connection is not encrypted. Use HTTPS outside a trusted network.</Notice>
           )}
         </Form>
+        <OtherNodes map={map} />
       </div>
       <p class="muted small">
         The secret key is not sent or stored. A session lasts 12 hours, or until you sign out or close the browser.

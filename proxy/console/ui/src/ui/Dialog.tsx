@@ -4,19 +4,22 @@ import { useContext, useEffect, useId, useLayoutEffect, useRef } from "preact/ho
 import { Store, useStore } from "../lib/store";
 import { IconButton } from "./Button";
 
-const opened = new Store<{ id: number; view: VNode }[]>([]);
+const opened = new Store<{ id: number; view: VNode; stays?: boolean }[]>([]);
 const Close = createContext(() => {});
 let lastID = 0;
 
 /** Shows a component that renders a Modal. */
 export const openDialog = (view: VNode) => opened.set([...opened.value, { id: ++lastID, view }]);
 
+/** Shows a dialog with a secret that cannot be shown again. Unlike others, it stays when the user goes to another page. */
+export const openSecret = (view: VNode) => opened.set([...opened.value, { id: ++lastID, view, stays: true }]);
+
 /** Returns the function that closes the enclosing dialog. */
 export const useClose = () => useContext(Close);
 
 export function Dialogs() {
   useEffect(() => {
-    const closeAll = () => opened.set([]);
+    const closeAll = () => opened.set(opened.value.filter(({ stays }) => stays));
     addEventListener("hashchange", closeAll);
     return () => removeEventListener("hashchange", closeAll);
   }, []);

@@ -8,12 +8,14 @@ import { Notice } from "./Notice";
 import { Loading } from "./States";
 
 interface Props<T> {
+  /** The title if the read fails. */
+  failure?: string;
   load: (signal: AbortSignal) => Promise<T>;
   children: (loaded: T) => ComponentChildren;
 }
 
 /** Reads what a dialog edits, when it opens and never again. So its fields and the condition of its save are of one state. */
-export function Editing<T>({ load, children }: Props<T>) {
+export function Editing<T>({ failure = "Cannot edit this", load, children }: Props<T>) {
   const close = useClose();
   const [{ data, error }, setState] = useState<Query<T>>({});
   useEffect(() => {
@@ -29,7 +31,7 @@ export function Editing<T>({ load, children }: Props<T>) {
   }, [load]);
   if (data !== undefined) return <>{children(data)}</>;
   return (
-    <Modal title={error ? "Cannot edit this" : "Loading"} onClose={close}>
+    <Modal title={error ? failure : "Loading"} onClose={close}>
       {error ? <Notice tone="bad">{sentence(error.message)}</Notice> : <Loading />}
     </Modal>
   );

@@ -1,10 +1,13 @@
 import { UsersRound } from "lucide-preact";
+import { useState } from "preact/hooks";
 import { v1 } from "../../api/rest";
+import { session } from "../../api/session";
 import { newRecord, storedRecord, type Stored } from "../../api/stored";
 import type { Schema } from "../../api/types";
 import { Editing } from "../../ui/Editing";
 import { Check, Choices, Field } from "../../ui/Field";
 import { FormDialog } from "../../ui/FormDialog";
+import { Notice } from "../../ui/Notice";
 import { Empty } from "../../ui/States";
 import { Badge } from "../../ui/Status";
 import { Table } from "../../ui/Table";
@@ -66,11 +69,14 @@ async function readGroup(name: string, signal: AbortSignal) {
 
 export function GroupEditor({ directory, stored }: { directory: Directory; stored?: Stored<Schema["Group"]> }) {
   const group = stored?.value;
+  const [disabling, setDisabling] = useState(false);
+  const locksOut = disabling && group?.members.includes(session.value!.user);
   return (
     <FormDialog
       title={group ? `Edit ${group.name}` : "Create a group"}
       submit="Save"
       done="The group was saved."
+      confirm={locksOut ? group?.name : undefined}
       onSubmit={async (form) =>
         (stored ?? newRecord(v1`/groups/${form.text("name")}`)).write("PUT", {
           policies: group && !form.changed("policies") ? group.policies : form.all("policies"),
@@ -86,7 +92,16 @@ export function GroupEditor({ directory, stored }: { directory: Directory; store
         about={policyMeanings}
         chosen={group?.policies ?? []}
       />
-      <Check name="disabled" label="Disabled" help="Its members are denied everything." defaultChecked={group?.disabled} />
+      <Check
+        name="disabled"
+        label="Disabled"
+        help="Its members are denied everything."
+        defaultChecked={group?.disabled}
+        onChange={(event) => setDisabling(event.currentTarget.checked)}
+      />
+      {locksOut && (
+        <Notice tone="warn">You are a member, so this locks you out at once. Only another administrator can undo it.</Notice>
+      )}
       <p class="muted">To add a member, edit the user.</p>
     </FormDialog>
   );

@@ -1,12 +1,12 @@
 import { Ban, CirclePlay, RefreshCw } from "lucide-preact";
-import { may } from "../../api/caller";
+import { isRoot, may } from "../../api/caller";
 import { change, get, v1 } from "../../api/rest";
 import { session } from "../../api/session";
 import type { Schema } from "../../api/types";
 import { dateTime, sentence } from "../../lib/format";
 import { Button, IconButton } from "../../ui/Button";
 import { CopyField } from "../../ui/CopyField";
-import { Modal, openDialog, useClose } from "../../ui/Dialog";
+import { Modal, openDialog, openSecret, useClose } from "../../ui/Dialog";
 import { Editing } from "../../ui/Editing";
 import { Select } from "../../ui/Field";
 import type { Values } from "../../ui/Form";
@@ -14,7 +14,7 @@ import { FormDialog } from "../../ui/FormDialog";
 import { Notice } from "../../ui/Notice";
 import { Badge } from "../../ui/Status";
 import { Table } from "../../ui/Table";
-import type { Directory } from "./directory";
+import { disabledGroups, type Directory } from "./directory";
 import { changeKeys, Proof } from "./Proof";
 import { RemoveButton } from "./Rows";
 
@@ -25,10 +25,13 @@ const isOwn = (key: Key) => key.access_key === session.value?.accessKey;
 const effect = (key: Key) =>
   `Clients, sessions and shared links that use this key of ${key.user} stop working at once.${isOwn(key) ? " You are signed in with it." : ""}`;
 
-export const Keys = ({ directory }: { directory: Directory }) => <KeyTable keys={directory.keys} />;
+export const Keys = ({ directory }: { directory: Directory }) => <KeyTable keys={directory.keys} directory={directory} />;
+
+/** Only root changes the keys of root. */
+const mayChangeKeysOf = (user: string) => (user === "root" ? isRoot() : may("Administer"));
 
 /** With own, the keys are those of the signed-in user. */
-export const KeyTable = ({ keys, own }: { keys: Key[]; own?: boolean }) => (
+export const KeyTable = ({ keys, own, directory }: { keys: Key[]; own?: boolean; directory?: Directory }) => (
   <Table
     label="Access keys"
     rows={keys}
@@ -45,10 +48,14 @@ export const KeyTable = ({ keys, own }: { keys: Key[]; own?: boolean }) => (
                 Limited by a policy
               </button>
             )}
+            <p class="muted small phone-only">
+              {key.user} · {key.expires ? `expires ${dateTime(key.expires)}` : "never expires"}{" "}
+              <State of={key} directory={directory} />
+            </p>
           </>
         ),
       },
-      { title: "User", cell: (key) => key.user },
+      { title: "User", optional: true, cell: (key) => key.user },
       { title: "Created", optional: true, cell: (key) => <span class="muted">{dateTime(key.created)}</span> },
       {
         title: "Expires",
@@ -58,13 +65,13 @@ export const KeyTable = ({ keys, own }: { keys: Key[]; own?: boolean }) => (
       {
         title: "State",
         optional: true,
-        cell: (key) => <State of={key} />,
+        cell: (key) => <State of={key} directory={directory} />,
       },
       {
         title: "Actions",
         kind: "narrow",
         cell: (key) =>
-          (own || may("Administer")) && (
+          (own || mayChangeKeysOf(key.user)) && (
             <>
               {!key.disabled && !key.expired && (
                 <IconButton
@@ -104,10 +111,14 @@ export const KeyTable = ({ keys, own }: { keys: Key[]; own?: boolean }) => (
   />
 );
 
-function State({ of: key }: { of: Key }) {
+function State({ of: key, directory }: { of: Key; directory?: Directory }) {
   if (key.expired) return <Badge>Expired</Badge>;
   if (key.disabled) return <Badge>Disabled</Badge>;
-  return key.suspended ? <Badge>Suspended</Badge> : <Badge tone="good">Active</Badge>;
+  if (key.suspended) return <Badge>Suspended</Badge>;
+  const user = directory?.users.find(({ name }) => name === key.user);
+  if (user?.disabled) return <Badge>User disabled</Badge>;
+  if (directory && user && disabledGroups(directory, user).length > 0) return <Badge tone="bad">Group disabled</Badge>;
+  return <Badge tone="good">Active</Badge>;
 }
 
 const cascadeQuery = (form: Values) => ({ cascade: form.raw("cascade") || undefined });
@@ -152,7 +163,7 @@ function Toggle({ accessKey: key, keys }: { accessKey: Key; keys: Key[] }) {
 
 function Rotate({ accessKey: key, keys }: { accessKey: Key; keys: Key[] }) {
   async function rotate(form: Values) {
-    openDialog(
+    openSecret(
       <NewSecret
         {...await changeKeys(
           form,
@@ -196,7 +207,7 @@ const KeyPolicy = ({ accessKey: key }: { accessKey: Key }) => (
 
 export function CreateKey({ directory }: { directory: Directory }) {
   async function create(form: Values) {
-    openDialog(<NewSecret {...(await change<Key>("POST", v1`/keys`, { user: form.raw("user") })).data} />);
+    openSecret(<NewSecret {...(await change<Key>("POST", v1`/keys`, { user: form.raw("user") })).data} />);
   }
   return (
     <FormDialog title="Create an access key" submit="Create" onSubmit={create}>
@@ -207,7 +218,9 @@ export function CreateKey({ directory }: { directory: Directory }) {
         help="The key has all the rights of this user."
         options={[
           ["", "Choose…"],
-          ...directory.users.filter((user) => !user.provider).map(({ name }): [string, string] => [name, name]),
+          ...directory.users
+            .filter((user) => !user.provider && mayChangeKeysOf(user.name))
+            .map(({ name }): [string, string] => [name, name]),
         ]}
       />
     </FormDialog>

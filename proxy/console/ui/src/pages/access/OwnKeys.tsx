@@ -7,7 +7,7 @@ import type { Schema } from "../../api/types";
 import { allow, policyOf } from "../../lib/policy";
 import { useQuery } from "../../lib/query";
 import { Button } from "../../ui/Button";
-import { openDialog } from "../../ui/Dialog";
+import { openDialog, openSecret } from "../../ui/Dialog";
 import { Check, Field } from "../../ui/Field";
 import type { Values } from "../../ui/Form";
 import { FormDialog } from "../../ui/FormDialog";
@@ -42,7 +42,7 @@ function Create({ user }: { user: string }) {
     const days = Number(form.text("days"));
     const expires = days ? new Date(now() + days * 86_400_000).toISOString() : undefined;
     const policy = limited ? JSON.parse(form.text("document")) : undefined;
-    openDialog(<NewSecret {...await changeKeys(form, "POST", v1`/keys`, { user, expires, policy })} />);
+    openSecret(<NewSecret {...await changeKeys(form, "POST", v1`/keys`, { user, expires, policy })} />);
   }
   return (
     <FormDialog title="Create an access key" wide submit="Create" onSubmit={create}>

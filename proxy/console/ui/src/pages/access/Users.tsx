@@ -3,14 +3,14 @@ import { useState } from "preact/hooks";
 import { may } from "../../api/caller";
 import { hasStatus } from "../../api/errors";
 import { unlessRefused } from "../../api/objects";
-import { parseBytes } from "../../api/parse";
+import { checkBucketName, parseBytes } from "../../api/parse";
 import { change, get, v1 } from "../../api/rest";
 import { session } from "../../api/session";
 import { storedRecord, type Stored } from "../../api/stored";
 import type { Schema } from "../../api/types";
 import { exactBytes } from "../../lib/format";
 import { IconButton } from "../../ui/Button";
-import { openDialog } from "../../ui/Dialog";
+import { openDialog, openSecret } from "../../ui/Dialog";
 import { Editing } from "../../ui/Editing";
 import { Check, Choices, Field } from "../../ui/Field";
 import type { Values } from "../../ui/Form";
@@ -19,7 +19,7 @@ import { describeQuota } from "../../ui/Limit";
 import { Badge } from "../../ui/Status";
 import { Table } from "../../ui/Table";
 import { bucketName } from "../buckets/CreateBucket";
-import { loadDirectory, named, nameField, namesOf, policyMeanings, type Directory } from "./directory";
+import { disabledGroups, loadDirectory, named, nameField, namesOf, policyMeanings, type Directory } from "./directory";
 import { NewSecret } from "./Keys";
 import { EditButton, Names, RemoveButton } from "./Rows";
 import { UserDetail } from "./UserDetail";
@@ -40,10 +40,11 @@ export const Users = ({ directory }: { directory: Directory }) => (
             </span>
             <div>
               <p class="row wrap">
-                <button class="item name" onClick={() => openDialog(<UserDetail name={user.name} />)}>
+                <button class="item name" onClick={() => openDialog(<UserDetail name={user.name} directory={directory} />)}>
                   {user.name}
                 </button>
                 {user.disabled ? <Badge tone="bad">Disabled</Badge> : user.signed_in && <Badge tone="good">Signed in</Badge>}
+                {disabledGroups(directory, user).length > 0 && <Badge tone="bad">Group disabled</Badge>}
               </p>
               <p class="muted small">
                 {[user.display_name !== user.name && user.display_name, user.email].filter(Boolean).join(" · ")}
@@ -155,6 +156,7 @@ export function UserEditor({ directory, stored }: { directory: Directory; stored
       return stored.write("PATCH", Object.fromEntries(edits));
     }
     const bucket = form.text("bucket");
+    if (bucket) await checkBucketName(bucket);
     if (bucket && !form.has("share") && (await exists(bucket))) {
       setTaken(bucket);
       throw new Error(`The bucket ${bucket} exists. Choose another name, or confirm that the user may use it.`);
@@ -163,10 +165,10 @@ export function UserEditor({ directory, stored }: { directory: Directory; stored
     const shown = { ...result.data, user: result.data.name };
     try {
       const given = bucket ? await giveBucket(shown.user, bucket, form.has("share")) : undefined;
-      openDialog(<NewSecret {...shown} bucket={bucket} warnings={given?.warnings} />);
+      openSecret(<NewSecret {...shown} bucket={bucket} warnings={given?.warnings} />);
     } catch (error) {
       // The user exists by now, and this is the only time that their secret key can be shown.
-      openDialog(<NewSecret {...shown} problem={`${shown.user} has no access to ${bucket} yet: ${(error as Error).message}`} />);
+      openSecret(<NewSecret {...shown} problem={`${shown.user} has no access to ${bucket} yet: ${(error as Error).message}`} />);
     }
     return result;
   }
@@ -220,7 +222,13 @@ export function UserEditor({ directory, stored }: { directory: Directory; stored
         chosen={user?.policies ?? ["ownbuckets"]}
       />
       {directory.groups.length > 0 && (
-        <Choices label="Groups" name="groups" all={namesOf(directory.groups)} chosen={user?.groups ?? []} />
+        <Choices
+          label="Groups"
+          name="groups"
+          all={namesOf(directory.groups)}
+          about={new Map(directory.groups.map(({ name, disabled }) => [name, disabled ? "Disabled: denies everything" : ""]))}
+          chosen={user?.groups ?? []}
+        />
       )}
     </FormDialog>
   );

@@ -50,3 +50,7 @@ export const nameField = {
   title: rule,
   help: rule,
 };
+
+/** The groups of a user that are disabled. Each denies the user everything. */
+export const disabledGroups = ({ groups }: Directory, user: Schema["User"]) =>
+  namesOf(groups.filter((group) => group.disabled && user.groups.includes(group.name)));

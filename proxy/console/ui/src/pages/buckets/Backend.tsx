@@ -75,7 +75,8 @@ const Editor = ({ bucket }: BucketProps) => (
     onSubmit={async (form) => {
       const backend = form.text("backend");
       const limits = { backend_size: await parseBytes(form.text("size")), backend_max_age: form.text("age") };
-      return changeBucket(bucket, backend ? { backend, ...limits } : { backend });
+      const slashes = bucket.trim_slashes ? { trim_slashes: false } : {};
+      return changeBucket(bucket, backend ? { backend, ...limits, ...slashes } : { backend });
     }}
   >
     <Field
@@ -99,6 +100,12 @@ const Editor = ({ bucket }: BucketProps) => (
       defaultValue={bucket.backend_max_age ?? ""}
       help="Such as 10m. An older copy is compared with the backend when it is read. With none, no copy ever is."
     />
+    {bucket.trim_slashes && (
+      <p class="muted">
+        With a backend, keys are passed on as they are. The bucket then no longer ignores a leading slash (
+        <code>trim_slashes</code>).
+      </p>
+    )}
   </FormDialog>
 );
 

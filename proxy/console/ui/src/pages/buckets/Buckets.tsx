@@ -86,6 +86,7 @@ const BucketTable = ({ rows }: { rows: Bucket[] }) => (
             {b.object_lock && <Badge>Object Lock</Badge>}
             {b.backend && <Badge>Cached</Badge>}
             {b.replicate && <Badge>Replicated</Badge>}
+            {b.write_overdue && <Badge tone="bad">Write overdue</Badge>}
             {b.usage?.over_quota && <Badge tone="bad">Over quota</Badge>}
           </div>
         ),

@@ -39,6 +39,12 @@ const Fields = ({ rule }: { rule?: CorsRule }) => (
   </>
 );
 
+/** A browser sends an origin in lower case and ASCII, and without the default port. A rule must match it exactly. */
+function asBrowsersSend(origin: string): string {
+  const plain = origin.toLowerCase().replace(/^(http:\/\/.*):80$|^(https:\/\/.*):443$/, "$1$2");
+  return /^https?:[^*]*$/.test(plain) && URL.canParse(plain) ? new URL(plain).origin : plain;
+}
+
 function read(form: Values, old?: CorsRule): CorsRule {
   const list = (name: string) =>
     form
@@ -51,5 +57,12 @@ function read(form: Values, old?: CorsRule): CorsRule {
   if (path) throw new Error(`“${path}” would never match: an origin has no path and no final slash.`);
   const bare = origins.find((origin) => !origin.includes("://") && !origin.includes("*") && origin !== "null");
   if (bare) throw new Error(`“${bare}” would never match: write it with its scheme, as in https://${bare}.`);
-  return { id: old?.id ?? "", origins, methods, headers: list("headers"), exposed: list("exposed"), maxAge: form.text("age") };
+  return {
+    id: old?.id ?? "",
+    origins: origins.map(asBrowsersSend),
+    methods,
+    headers: list("headers"),
+    exposed: list("exposed"),
+    maxAge: form.text("age"),
+  };
 }

@@ -1,3 +1,4 @@
+import { dateTime } from "../../lib/format";
 import { Field } from "../../ui/Field";
 import { FormDialog } from "../../ui/FormDialog";
 import { Facts } from "../../ui/Layout";
@@ -6,7 +7,19 @@ import { changeBucket, editing, Property, type BucketProps } from "./Property";
 
 export const ExpectedWrites = ({ bucket }: BucketProps) => (
   <Property title="Expected writes" about="Warns when a backup or another writer has stopped." editor={editing(bucket, Editor)}>
-    <Facts rows={[["Warns after", bucket.expect_write ? `${bucket.expect_write} without a write` : <Badge>Off</Badge>]]} />
+    <Facts
+      rows={[
+        ["Warns after", bucket.expect_write ? `${bucket.expect_write} without a write` : <Badge>Off</Badge>],
+        [
+          "No write since",
+          bucket.last_write && (
+            <>
+              {dateTime(bucket.last_write)} {bucket.write_overdue && <Badge tone="bad">Overdue</Badge>}
+            </>
+          ),
+        ],
+      ]}
+    />
   </Property>
 );
 

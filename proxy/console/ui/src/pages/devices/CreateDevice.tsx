@@ -5,7 +5,7 @@ import type { Device, Schema } from "../../api/types";
 import { href, navigate } from "../../app/router";
 import { Button } from "../../ui/Button";
 import { CopyField } from "../../ui/CopyField";
-import { Modal, openDialog, useClose } from "../../ui/Dialog";
+import { Modal, openSecret, useClose } from "../../ui/Dialog";
 import { Check, Field, Select } from "../../ui/Field";
 import type { Values } from "../../ui/Form";
 import { FormDialog } from "../../ui/FormDialog";
@@ -23,7 +23,6 @@ const sectorBytes = 512;
 
 /** Reads a size, and rounds it up to whole sectors. */
 export async function parseDeviceSize(text: string) {
-  if (/^[\d.]+$/.test(text)) throw new Error(`Give the size a unit, such as ${text} GiB.`);
   return Math.ceil((await parseBytes(text)) / sectorBytes) * sectorBytes;
 }
 
@@ -66,8 +65,7 @@ async function create(form: Values, signal: AbortSignal, content: Omit<Schema["D
     chap_user: form.text("chap-user") || undefined,
     chap_secret: form.raw("chap-secret") || undefined,
   });
-  // Leaving the page closes all dialogs, so the secret comes first.
-  if (result.data.chap_secret) openDialog(<NewCHAPSecret device={result.data} />);
+  if (result.data.chap_secret) openSecret(<NewCHAPSecret device={result.data} />);
   else if (!signal.aborted) navigate(href("devices", result.data.name));
   return result;
 }

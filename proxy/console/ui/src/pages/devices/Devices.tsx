@@ -1,7 +1,7 @@
 import { Cylinder, Plus } from "lucide-preact";
 import { may } from "../../api/caller";
-import { listDevices } from "../../api/devices";
-import type { Device } from "../../api/types";
+import { get, v1 } from "../../api/rest";
+import type { Device, Schema } from "../../api/types";
 import { href, useSearch, type Route } from "../../app/router";
 import { bytes, plural } from "../../lib/format";
 import { useQuery } from "../../lib/query";
@@ -19,7 +19,7 @@ import { DeviceState, HowToServe, useOwners } from "./DeviceState";
 export const Devices = ({ route }: { route: Route }) => (route.name ? <DeviceDetail name={route.name} /> : <DeviceList />);
 
 function DeviceList() {
-  const query = useQuery("devices", listDevices, 3000);
+  const query = useQuery("devices", (signal) => get<Schema["DeviceList"]>(v1`/devices`, signal), 3000);
   const [filter, setFilter] = useSearch();
   return (
     <>
@@ -33,9 +33,9 @@ function DeviceList() {
       </PageHeader>
       <div class="card">
         <Loaded query={query}>
-          {(all) => {
+          {({ devices: all, portal }) => {
             const rows = all.filter((d) => d.name.includes(filter.trim().toLowerCase()));
-            if (all.length === 0) return <NoDevices />;
+            if (all.length === 0) return <NoDevices served={!!portal} />;
             return rows.length > 0 ? <DeviceTable rows={rows} /> : <Empty icon={Cylinder} title="No device matches the filter" />;
           }}
         </Loaded>
@@ -44,7 +44,7 @@ function DeviceList() {
   );
 }
 
-const NoDevices = () => (
+const NoDevices = ({ served }: { served: boolean }) => (
   <Empty
     icon={Cylinder}
     title="No devices yet"
@@ -56,7 +56,7 @@ const NoDevices = () => (
       )
     }
   >
-    A device takes space only where it is written. <HowToServe />
+    A device takes space only where it is written. {!served && <HowToServe />}
   </Empty>
 );
 

@@ -1,4 +1,5 @@
 import { Square } from "lucide-preact";
+import { useEffect } from "preact/hooks";
 import { may } from "../../api/caller";
 import { deviceOf } from "../../api/devices";
 import { change, get, v1 } from "../../api/rest";
@@ -12,6 +13,7 @@ import { FormDialog } from "../../ui/FormDialog";
 import { Card, Facts, PageHeader } from "../../ui/Layout";
 import { Notice } from "../../ui/Notice";
 import { Loaded } from "../../ui/States";
+import { toast } from "../../ui/Toasts";
 import { Parts } from "./Parts";
 import { isFinished, jobName, JobState, Progress } from "./Progress";
 
@@ -24,6 +26,13 @@ export function JobDetail({ id }: { id: string }) {
   const names = new Map(map.data?.nodes.map((node) => [node.id, node.addresses.public]));
   const nameOf = (node?: string) => node && (names.get(node) ?? node);
   const current = query.data;
+  // A job can become a duplicate a moment after its start. It then has nothing to show.
+  const original = current?.duplicate_of;
+  useEffect(() => {
+    if (!original) return;
+    toast("The same work had already been started. This is its job.");
+    location.replace(href("jobs", original));
+  }, [original]);
   const device = deviceOf(current?.bucket ?? "");
   return (
     <>
@@ -66,7 +75,6 @@ export function JobDetail({ id }: { id: string }) {
                 rows={[
                   ["Device", device && <a href={href("devices", device)}>{device}</a>],
                   ["Bucket", !device && job.bucket && <a href={href("buckets", job.bucket)}>{job.bucket}</a>],
-                  ["Duplicate of", job.duplicate_of && <a href={href("jobs", job.duplicate_of)}>{job.duplicate_of}</a>],
                   ["Runs on", nameOf(job.node)],
                   ["Target", nameOf(job.target)],
                   [

@@ -1,4 +1,5 @@
 import { useState } from "preact/hooks";
+import { may } from "../../api/caller";
 import { change, get, listBuckets, v1 } from "../../api/rest";
 import type { Job, Schema } from "../../api/types";
 import { href, navigate } from "../../app/router";
@@ -24,7 +25,7 @@ async function loadChoices(signal: AbortSignal) {
     get<Schema["Map"]>(v1`/cluster/map`, signal),
   ]);
   return {
-    kinds: kinds.filter((kind) => kind.startable),
+    kinds: kinds.filter((kind) => kind.startable && (!kind.admin_only || may("Administer"))),
     cached: buckets.filter((bucket) => bucket.backend),
     buckets: buckets.map(({ name }) => [name, name]) as Options,
     targets: map.nodes

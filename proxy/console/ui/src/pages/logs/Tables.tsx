@@ -2,11 +2,12 @@ import { instant } from "../../lib/format";
 import { Modal, openDialog, useClose } from "../../ui/Dialog";
 import { Badge, type Tone } from "../../ui/Status";
 import { Table, type Column } from "../../ui/Table";
+import { describe, describeFields, type Line } from "./describe";
 import type { Entry } from "./follow";
 
 const tones: Record<string, Tone> = { warn: "warn", error: "bad" };
 
-const time: Column<Entry> = { title: "Time", cell: (entry) => <span class="muted">{instant(entry.time)}</span> };
+const time: Column<Entry> = { title: "Time", optional: true, cell: (entry) => <span class="muted">{instant(entry.time)}</span> };
 const node: Column<Entry> = { title: "Node", optional: true, cell: (entry) => <span class="muted">{entry.node}</span> };
 
 export const Messages = ({ entries }: { entries: Entry[] }) => (
@@ -20,13 +21,12 @@ export const Messages = ({ entries }: { entries: Entry[] }) => (
       {
         title: "Message",
         kind: "main",
-        cell: ({ message, fields = {} }) => (
+        cell: ({ message, fields, time, severity }) => (
           <>
             <p class="name">{message}</p>
-            <p class="muted mono name">
-              {Object.entries(fields)
-                .map((field) => field.join("="))
-                .join(" ")}
+            <p class="muted mono name">{describeFields(fields)}</p>
+            <p class="muted small phone-only">
+              {instant(time)} <Badge tone={tones[severity]}>{severity}</Badge>
             </p>
           </>
         ),
@@ -36,23 +36,7 @@ export const Messages = ({ entries }: { entries: Entry[] }) => (
   />
 );
 
-/** The fields of a line of the audit log that the table shows. */
-type Line = Partial<
-  Record<"user" | "person" | "auth" | "operation" | "path" | "source_ip" | "error", string> & {
-    status: number;
-    body: Record<string, unknown>;
-  }
->;
-
 const lineOf = (entry: Entry) => (entry.record ?? {}) as Line;
-
-/** The path, or for a change of settings their new values. */
-const subjectOf = ({ path, body = {} }: Line) =>
-  path?.endsWith("/config")
-    ? [path !== "/v1/config" && path, ...Object.entries(body).map(([name, value]) => `${name}=${value ?? "(default)"}`)]
-        .filter(Boolean)
-        .join(" ")
-    : path;
 
 /** People may choose their own names at a provider, so the user is always shown too. */
 const Who = ({ user, person, auth }: Line) => (
@@ -68,17 +52,17 @@ export const Records = ({ entries }: { entries: Entry[] }) => (
     rows={entries}
     id={({ id }) => String(id)}
     columns={[
-      { ...time, optional: true },
+      time,
       { title: "User", optional: true, cell: (entry) => <Who {...lineOf(entry)} /> },
       {
         title: "Operation",
         kind: "main",
         cell: (entry) => (
           <>
-            <button class="item" onClick={() => openDialog(<Detail entry={entry} />)}>
-              {lineOf(entry).operation}
+            <button class="item name" onClick={() => openDialog(<Detail entry={entry} />)}>
+              {describe(lineOf(entry)).title}
             </button>
-            <p class="muted mono name">{subjectOf(lineOf(entry))}</p>
+            <p class="muted mono name">{describe(lineOf(entry)).details}</p>
             <p class="muted small phone-only">
               {instant(entry.time)} · {lineOf(entry).user ?? "–"}
             </p>
@@ -97,7 +81,7 @@ export const Records = ({ entries }: { entries: Entry[] }) => (
 );
 
 const Detail = ({ entry }: { entry: Entry }) => (
-  <Modal title={lineOf(entry).operation ?? "Request"} kind="wide" onClose={useClose()}>
+  <Modal title={describe(lineOf(entry)).title} kind="wide" onClose={useClose()}>
     <pre tabIndex={0}>{JSON.stringify(entry.record, null, 2)}</pre>
   </Modal>
 );

@@ -2,6 +2,7 @@
 import { get, v1 } from "../../api/rest";
 import type { Schema } from "../../api/types";
 import { inParallel } from "../../lib/pool";
+import { describe, describeFields, type Line } from "./describe";
 
 type Page = Schema["LogPage"];
 
@@ -9,7 +10,7 @@ export type Entry = Page["entries"][number] & {
   id: number;
   /** The address of the node. */
   node: string;
-  /** Everything that a search can find, in lower case. */
+  /** What the row and its details show, which a search can find, in lower case. */
   text: string;
 };
 
@@ -50,7 +51,9 @@ export class Follower {
       return this.read(id, node, signal);
     }
     const fresh = page.entries.map((entry) => {
-      const text = [entry.message, ...Object.values(entry.fields ?? {}), entry.record && JSON.stringify(entry.record)].join(" ");
+      const text = entry.record
+        ? [...Object.values(describe(entry.record as Line)), JSON.stringify(entry.record)].join(" ")
+        : [entry.message, describeFields(entry.fields), node].join(" ");
       return { ...entry, id: ++this.lastID, node, text: text.toLowerCase() };
     });
     this.tails.set(id, { cursor: page.cursor, entries: [...(old?.entries ?? []), ...fresh].slice(-entriesPerNode) });

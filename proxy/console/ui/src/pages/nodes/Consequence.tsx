@@ -1,12 +1,15 @@
 import type { ComponentChildren } from "preact";
 import { hasStatus } from "../../api/errors";
-import { change } from "../../api/rest";
+import { change, get, v1 } from "../../api/rest";
+import type { Schema } from "../../api/types";
 import { sentence, withoutFlags } from "../../lib/format";
 import { useQuery } from "../../lib/query";
 import { Check } from "../../ui/Field";
+import type { Values } from "../../ui/Form";
 import { FormDialog } from "../../ui/FormDialog";
 import { Notice } from "../../ui/Notice";
 import { Loaded } from "../../ui/States";
+import { withAddresses } from "./names";
 
 interface Props {
   title: string;
@@ -33,25 +36,30 @@ export function Consequence({ path, body, risk, children, ...dialog }: Props) {
       return { refusal: (error as Error).message, warnings: forced };
     }
   });
+  const map = useQuery("map", (signal) => get<Schema["Map"]>(v1`/cluster/map`, signal));
+  const named = (text: string) => withAddresses(text, map.data?.nodes ?? []).replace(/\bbucket block:/g, "device ");
+
+  /** Only the warnings that the user has not just read are shown afterwards. */
+  async function apply(form: Values) {
+    const { warnings } = await change("POST", path, body, { force: form.has("force") || undefined });
+    return { warnings: warnings.filter((warning) => !preview.data?.warnings?.includes(warning)).map(named) };
+  }
+
   return (
-    <FormDialog
-      {...dialog}
-      disabled={!preview.data?.warnings}
-      onSubmit={(form) => change("POST", path, body, { force: form.has("force") || undefined })}
-    >
+    <FormDialog {...dialog} disabled={!preview.data?.warnings} onSubmit={apply}>
       {children}
       <Loaded query={preview}>
         {({ refusal, warnings }) => (
           <>
             {refusal && (
               <Notice tone="bad" title="The cluster refuses this">
-                {sentence(withoutFlags(refusal, () => warnings && "Force it"))}
+                {sentence(withoutFlags(named(refusal), () => warnings && "Force it"))}
               </Notice>
             )}
             {!!warnings?.length && (
               <Notice tone="warn" title="Effect on redundancy">
                 {warnings.map((warning) => (
-                  <p key={warning}>{sentence(warning)}</p>
+                  <p key={warning}>{sentence(named(warning))}</p>
                 ))}
               </Notice>
             )}

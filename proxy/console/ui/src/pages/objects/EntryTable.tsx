@@ -8,11 +8,13 @@ import { openDialog } from "../../ui/Dialog";
 import { Badge } from "../../ui/Status";
 import { Table, type Column } from "../../ui/Table";
 import { PublicBadge } from "../buckets/Sharing";
-import { showObject, snapshotOf } from "./address";
+import { showObject } from "./address";
 import type { Place } from "./Folder";
 import { download, downloadFolder } from "./links";
 import { mediaOf } from "./media";
+import { restoringNewest } from "./Restore";
 import { RestoreFolder } from "./RestoreFolder";
+import type { Rights } from "./rights";
 import { Transfer } from "./Transfer";
 
 /** An object, or a folder if it has none. */
@@ -27,6 +29,7 @@ interface Props extends Place {
   entries: Entry[];
   sizes?: Map<string, Schema["FolderSize"]>;
   access?: PublicAccess;
+  rights: Rights;
   showsDeleted: boolean;
   selected: string[];
   onSelect: (keys: string[]) => void;
@@ -34,9 +37,8 @@ interface Props extends Place {
 
 const icons = { image: FileImage, video: FilePlay, audio: FileMusic, pdf: FileText, text: FileText, other: File };
 
-export function EntryTable({ bucket, prefix, entries, sizes, access, showsDeleted, selected, onSelect }: Props) {
+export function EntryTable({ bucket, prefix, entries, sizes, access, rights, showsDeleted, selected, onSelect }: Props) {
   const all = entries.filter(({ deleted }) => !deleted).map(({ key }) => key);
-  const writable = !snapshotOf(bucket);
   const allSelected = selected.length > 0 && selected.length === all.length;
   const nameOf = (key: string) => key.slice(prefix.length);
   const toggle = (key: string) =>
@@ -78,6 +80,31 @@ export function EntryTable({ bucket, prefix, entries, sizes, access, showsDelete
     );
   }
 
+  function actions({ key, object, deleted }: Entry) {
+    if (deleted) {
+      const dialog = object ? restoringNewest({ bucket, key }) : <RestoreFolder bucket={bucket} prefix={key} />;
+      const allowed = object ? rights.write : rights.restore;
+      return allowed && <IconButton icon={History} label={`Restore ${nameOf(key)}`} onClick={() => openDialog(dialog)} />;
+    }
+    return (
+      <>
+        <IconButton
+          icon={Download}
+          label={`Download ${nameOf(key)}`}
+          onClick={() => (object ? download({ bucket, key }) : downloadFolder(bucket, key))}
+        />
+        <IconButton icon={Copy} label={`Copy ${nameOf(key)}`} onClick={() => openDialog(<Transfer source={{ bucket, key }} />)} />
+        {rights.delete && (
+          <IconButton
+            icon={Pencil}
+            label={`Rename ${nameOf(key)}`}
+            onClick={() => openDialog(<Transfer source={{ bucket, key }} rename />)}
+          />
+        )}
+      </>
+    );
+  }
+
   const selection: Column<Entry> = {
     title: "Selection",
     kind: "narrow",
@@ -106,49 +133,25 @@ export function EntryTable({ bucket, prefix, entries, sizes, access, showsDelete
       rows={entries}
       id={({ key }) => key}
       columns={[
-        ...(writable ? [selection] : []),
-        { title: "Name", kind: "main", cell: name },
+        ...(rights.delete ? [selection] : []),
+        {
+          title: "Name",
+          kind: "main",
+          // A phone has no room for a column of actions. An object has them in its panel, and a folder below its name.
+          cell: (entry) => (
+            <>
+              {name(entry)}
+              {!entry.object && <div class="phone-only below-name">{actions(entry)}</div>}
+            </>
+          ),
+        },
         { title: "Size", kind: "number", cell: size },
         {
           title: "Modified",
           optional: true,
           cell: ({ object }) => object && <span class="muted">{dateTime(object.modified)}</span>,
         },
-        {
-          title: "Actions",
-          kind: "narrow",
-          cell: ({ key, object, deleted }) =>
-            deleted ? (
-              !object && (
-                <IconButton
-                  icon={History}
-                  label={`Restore ${nameOf(key)}`}
-                  onClick={() => openDialog(<RestoreFolder bucket={bucket} prefix={key} />)}
-                />
-              )
-            ) : (
-              // On a phone, an object has these in its panel.
-              <span class={object && "optional"}>
-                <IconButton
-                  icon={Download}
-                  label={`Download ${nameOf(key)}`}
-                  onClick={() => (object ? download({ bucket, key }) : downloadFolder(bucket, key))}
-                />
-                <IconButton
-                  icon={Copy}
-                  label={`Copy ${nameOf(key)}`}
-                  onClick={() => openDialog(<Transfer source={{ bucket, key }} />)}
-                />
-                {writable && (
-                  <IconButton
-                    icon={Pencil}
-                    label={`Rename ${nameOf(key)}`}
-                    onClick={() => openDialog(<Transfer source={{ bucket, key }} rename />)}
-                  />
-                )}
-              </span>
-            ),
-        },
+        { title: "Actions", kind: "narrow", optional: true, cell: actions },
       ]}
     />
   );

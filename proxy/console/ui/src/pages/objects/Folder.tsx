@@ -21,6 +21,7 @@ import { snapshotOf } from "./address";
 import { DropZone } from "./DropZone";
 import { downloadFolder } from "./links";
 import { Listing } from "./Listing";
+import { noRights, useRights } from "./rights";
 import { enqueue } from "./uploads";
 
 export type Place = { bucket: string; prefix: string };
@@ -28,6 +29,7 @@ export type Place = { bucket: string; prefix: string };
 export function Folder({ bucket, prefix }: Place) {
   const { data: details } = useQuery(bucket, (signal) => get<Bucket>(v1`/buckets/${bucket}`, signal), 15_000);
   const access = usePublicAccess(bucket);
+  const rights = useRights(bucket, prefix);
   const files = useRef<HTMLInputElement>(null);
   const folder = useRef<HTMLInputElement>(null);
   const usage = details?.usage;
@@ -60,15 +62,19 @@ export function Folder({ bucket, prefix }: Place) {
         <Button icon={FolderDown} onClick={() => downloadFolder(bucket, prefix)}>
           Download as zip
         </Button>
-        <Button icon={FolderPlus} onClick={() => openDialog(<NewFolder bucket={bucket} prefix={prefix} />)}>
-          New folder
-        </Button>
-        <Button icon={FolderUp} onClick={() => folder.current?.click()}>
-          Upload a folder
-        </Button>
-        <Button icon={Upload} kind="primary" onClick={() => files.current?.click()}>
-          Upload files
-        </Button>
+        {rights.write && (
+          <>
+            <Button icon={FolderPlus} onClick={() => openDialog(<NewFolder bucket={bucket} prefix={prefix} />)}>
+              New folder
+            </Button>
+            <Button icon={FolderUp} onClick={() => folder.current?.click()}>
+              Upload a folder
+            </Button>
+            <Button icon={Upload} kind="primary" onClick={() => files.current?.click()}>
+              Upload files
+            </Button>
+          </>
+        )}
         <input ref={files} type="file" multiple hidden onChange={chosen} />
         <input ref={folder} type="file" hidden onChange={chosen} {...{ webkitdirectory: true }} />
       </PageHeader>
@@ -78,6 +84,7 @@ export function Folder({ bucket, prefix }: Place) {
           prefix={prefix}
           versioned={details?.versioning !== "off"}
           access={access}
+          rights={rights}
           heading={<Breadcrumbs bucket={bucket} prefix={prefix} access={access} />}
         />
       </div>
@@ -96,7 +103,13 @@ export function SnapshotFolder({ bucket, prefix }: Place) {
         </Button>
       </PageHeader>
       <div class="card">
-        <Listing bucket={bucket} prefix={prefix} versioned={false} heading={<Breadcrumbs bucket={bucket} prefix={prefix} />} />
+        <Listing
+          bucket={bucket}
+          prefix={prefix}
+          versioned={false}
+          rights={noRights}
+          heading={<Breadcrumbs bucket={bucket} prefix={prefix} />}
+        />
       </div>
     </>
   );

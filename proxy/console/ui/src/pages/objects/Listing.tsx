@@ -13,13 +13,13 @@ import { Button, IconButton } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
 import { Check, SearchBox } from "../../ui/Field";
 import { Empty, Loaded } from "../../ui/States";
-import { snapshotOf } from "./address";
 import { DeleteEntries } from "./DeleteEntries";
 import { EntryTable, type Entry } from "./EntryTable";
 import type { Place } from "./Folder";
 import { OpenLocation } from "./OpenLocation";
 import { OwnFolders } from "./OwnFolders";
 import { RestoreFolder } from "./RestoreFolder";
+import type { Rights } from "./rights";
 
 const pageSize = 100;
 
@@ -62,22 +62,25 @@ interface Props extends Place {
   versioned: boolean;
   heading: ComponentChildren;
   access?: PublicAccess;
+  rights: Rights;
 }
 
 /** One page of a folder. Only that page is loaded, so the size of the folder does not matter. */
-export function Listing({ versioned, heading, access, ...place }: Props) {
+export function Listing({ versioned, heading, access, rights, ...place }: Props) {
   const parameters = useStore(route).query;
   const [search, setSearch] = useSearch({ after: undefined, page: undefined });
   const view: View = { search, deleted: parameters.has("deleted"), after: parameters.get("after") ?? undefined };
   const viewKey = JSON.stringify(view);
   const query = useQuery(viewKey, (signal) => loadPage(place, view, signal));
   const next = query.data?.next;
-  const [measuring, setMeasuring] = useState(false);
-  const sizes = useQuery(String(measuring), async (signal) =>
-    measuring ? measureFolder(place.bucket, place.prefix, signal) : undefined,
+  // The sizes are of the names that the list shows, so another search needs another click.
+  const start = place.prefix + search;
+  const [measured, setMeasured] = useState<string>();
+  const measuring = measured === start;
+  const sizes = useQuery(`${measuring} ${start}`, async (signal) =>
+    measuring ? measureFolder(place.bucket, start, signal) : undefined,
   );
-  const total = sizes.data?.get(place.prefix);
-  const writable = !snapshotOf(place.bucket);
+  const total = sizes.data?.get(start);
   const [selection, setSelection] = useState({ viewKey, keys: [] as string[] });
   const chosen = selection.keys.filter(
     (key) => selection.viewKey === viewKey && query.data?.entries.some((entry) => entry.key === key && !entry.deleted),
@@ -99,26 +102,26 @@ export function Listing({ versioned, heading, access, ...place }: Props) {
             Delete {count(chosen.length)} selected
           </Button>
         )}
-        {writable && search && chosen.length === 0 && !!query.data?.entries.some((entry) => !entry.deleted) && (
+        {rights.delete && search && chosen.length === 0 && !!query.data?.entries.some((entry) => !entry.deleted) && (
           <Button icon={Trash2} onClick={() => openDialog(<DeleteEntries {...place} search={search} />)}>
             Delete all matches
           </Button>
         )}
-        {place.prefix && query.data?.entries.some((entry) => entry.deleted) && (
-          <Button icon={History} onClick={() => openDialog(<RestoreFolder {...place} />)}>
-            Restore this folder
+        {rights.restore && query.data?.entries.some((entry) => entry.deleted) && (
+          <Button icon={History} onClick={() => openDialog(<RestoreFolder {...place} search={search} />)}>
+            {search ? "Restore all matches" : place.prefix ? "Restore this folder" : "Restore all deleted"}
           </Button>
         )}
         {measuring ? (
           <span class="muted" role="status">
             {total
-              ? `${plural(total.objects, "object")}, ${sizeWithSaving(total)}`
+              ? `${plural(total.objects, "object")}, ${sizeWithSaving(total)}${search && " in the matches"}`
               : sizes.error
                 ? sentence(sizes.error.message)
                 : "Counting…"}
           </span>
         ) : (
-          <Button icon={Sigma} onClick={() => setMeasuring(true)}>
+          <Button icon={Sigma} onClick={() => setMeasured(start)}>
             Folder sizes
           </Button>
         )}
@@ -141,12 +144,19 @@ export function Listing({ versioned, heading, access, ...place }: Props) {
                 entries={entries}
                 sizes={sizes.data}
                 access={access}
+                rights={rights}
                 showsDeleted={view.deleted}
                 selected={chosen}
                 onSelect={setSelected}
               />
             );
-          if (view.search || next || view.after)
+          if (next || view.after)
+            return (
+              <Empty icon={SearchX} title="This page is empty">
+                {next ? "More names may follow on the next page." : "The remaining names are on the earlier pages."}
+              </Empty>
+            );
+          if (view.search)
             return (
               <Empty icon={SearchX} title="No matching names">
                 The search is case-sensitive, and matches the start of a name.
@@ -154,7 +164,7 @@ export function Listing({ versioned, heading, access, ...place }: Props) {
             );
           return (
             <Empty icon={CloudUpload} title="This folder is empty">
-              {writable && "Drop files or folders here to upload them."}
+              {rights.write && "Drop files or folders here to upload them."}
             </Empty>
           );
         }}

@@ -15,6 +15,7 @@ import { Archived } from "./Archived";
 import { DeleteEntries } from "./DeleteEntries";
 import { download } from "./links";
 import { Preview } from "./Preview";
+import { useRights } from "./rights";
 import { Share } from "./Share";
 import { Tags } from "./Tags";
 import { Transfer } from "./Transfer";
@@ -23,7 +24,7 @@ import { Versions } from "./Versions";
 export function ObjectDetail({ bucket, name: key }: { bucket: string; name: string }) {
   const close = () => showObject();
   const object = { bucket, key };
-  const writable = !snapshotOf(bucket);
+  const rights = useRights(bucket, folderOf(key));
   const [restoring, setRestoring] = useState(false);
   async function load(signal: AbortSignal) {
     const headers = await headObject(object, signal);
@@ -51,7 +52,7 @@ export function ObjectDetail({ bucket, name: key }: { bucket: string; name: stri
                 <Button icon={Copy} disabled={!!stub} onClick={() => openDialog(<Transfer source={object} />)}>
                   Copy
                 </Button>
-                {writable && (
+                {rights.delete && (
                   <>
                     <Button
                       icon={Pencil}
@@ -72,12 +73,12 @@ export function ObjectDetail({ bucket, name: key }: { bucket: string; name: stri
                 <Preview key={headers.get("etag")} object={object} headers={headers} />
               )}
               <Facts rows={[["Key", <span class="name">{key}</span>], ...factsOf(headers)]} />
-              <Tags object={object} />
+              <Tags object={object} editable={rights.tag} />
             </>
           )}
         </Loaded>
       )}
-      {writable && <Versions object={object} />}
+      {!snapshotOf(bucket) && <Versions object={object} rights={rights} />}
     </Modal>
   );
 }

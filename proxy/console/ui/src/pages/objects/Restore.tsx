@@ -1,8 +1,18 @@
 import { restoreVersion } from "../../api/copy";
-import { baseName, hasGrants, headObject, isAbsent, unlessRefused, versioningOf, type ObjectRef } from "../../api/objects";
+import {
+  baseName,
+  hasGrants,
+  headObject,
+  isAbsent,
+  listObjects,
+  unlessRefused,
+  versioningOf,
+  type ObjectRef,
+} from "../../api/objects";
 import type { StoredObject } from "../../api/types";
 import { instant } from "../../lib/format";
 import { useQuery } from "../../lib/query";
+import { Editing } from "../../ui/Editing";
 import { FormDialog } from "../../ui/FormDialog";
 import { Notice } from "../../ui/Notice";
 import { Loaded } from "../../ui/States";
@@ -69,3 +79,18 @@ export function Restore({ source, version }: { source: Source; version: StoredOb
     </FormDialog>
   );
 }
+
+async function findNewest({ bucket, key }: ObjectRef, signal: AbortSignal): Promise<StoredObject> {
+  const page = await listObjects(bucket, { prefix: key, versions: true, limit: 100 }, signal);
+  const newest = page.objects.find(({ name, deleted }) => name === key && !deleted);
+  if (!newest) throw new Error(`“${baseName(key)}” has no recent version with content.`);
+  if (newest.latest) throw new Error(`Someone else has restored or replaced “${baseName(key)}”.`);
+  return newest;
+}
+
+/** A dialog that restores a deleted object from its newest version. */
+export const restoringNewest = (object: ObjectRef) => (
+  <Editing failure="Cannot restore this" load={(signal) => findNewest(object, signal)}>
+    {(version) => <Restore source={{ ...object, version: version.version || "null" }} version={version} />}
+  </Editing>
+);

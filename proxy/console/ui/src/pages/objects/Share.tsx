@@ -62,7 +62,7 @@ export function Share({ object }: { object: ObjectRef }) {
         <CopyField
           label="Link"
           value={link.url}
-          help={`It works until ${dateTime(link.until)}, also after you sign out, unless your access key is disabled before then.`}
+          help={`It works until ${dateTime(link.until)}, also after you sign out. It fails while your access key or your user is disabled, and works again once that is enabled. Removing the key ends it for good.`}
         />
       ) : (
         <Form submit="Create the link" onSubmit={create}>

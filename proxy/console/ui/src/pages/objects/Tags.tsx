@@ -11,19 +11,15 @@ import { FormDialog } from "../../ui/FormDialog";
 import { Card } from "../../ui/Layout";
 import { Loaded } from "../../ui/States";
 import { Badge } from "../../ui/Status";
-import { snapshotOf } from "./address";
 
 const tagsMax = 10;
 
-export function Tags({ object }: { object: ObjectRef }) {
+export function Tags({ object, editable }: { object: ObjectRef; editable: boolean }) {
   const load = (signal: AbortSignal) => getTags(object, signal);
   const query = useQuery(object.key, load);
   const editor = <Editing load={load}>{(stored) => <Editor stored={stored} />}</Editing>;
   return (
-    <Card
-      title="Tags"
-      actions={query.data && !snapshotOf(object.bucket) && <Button onClick={() => openDialog(editor)}>Edit tags</Button>}
-    >
+    <Card title="Tags" actions={query.data && editable && <Button onClick={() => openDialog(editor)}>Edit tags</Button>}>
       <Loaded query={query}>
         {({ value: tags }) => (
           <div class="row wrap tags">

@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
 import { copyObject, renameObject } from "../../api/copy";
-import { listKeys, listObjects, versioningOf, type ObjectRef } from "../../api/objects";
+import { ApiError } from "../../api/errors";
+import { deleteObject, headObject, listKeys, listObjects, unlessRefused, versioningOf, type ObjectRef } from "../../api/objects";
 import { v1 } from "../../api/rest";
 import { KeyExists } from "../../api/upload";
 import { plural } from "../../lib/format";
@@ -9,8 +10,9 @@ import { Check, Field } from "../../ui/Field";
 import type { Values } from "../../ui/Form";
 import { FormDialog } from "../../ui/FormDialog";
 import { useJobs } from "../jobs/follow";
-import { folderOf, snapshotOf } from "./address";
+import { snapshotOf } from "./address";
 import { useClosing } from "./closing";
+import { destinationOf, isFolder } from "./destination";
 import { noticingInterruption } from "./interruption";
 
 interface Props {
@@ -20,17 +22,15 @@ interface Props {
   onDone?: (key: string) => void;
 }
 
-const isFolder = (ref: ObjectRef) => ref.key.endsWith("/");
+const gone = ({ key }: ObjectRef) => new Error(`“${key}” no longer exists.`);
 
-function targetOf(source: ObjectRef, form: Values): ObjectRef {
-  const bucket = form.text("bucket") || source.bucket;
-  let key = form.raw("key");
-  if (isFolder(source) && !key.endsWith("/")) key += "/";
-  if (!isFolder(source) && key.endsWith("/")) key += source.key.slice(folderOf(source.key).length);
-  if (bucket === source.bucket && key === source.key) throw new Error("Choose another name.");
-  if (bucket === source.bucket && isFolder(source) && key.startsWith(source.key))
-    throw new Error("A folder cannot go into itself.");
-  return { bucket, key };
+const hasKeys = async ({ bucket, key }: ObjectRef, signal: AbortSignal) =>
+  (await listObjects(bucket, { prefix: key, limit: 1 }, signal)).objects.length > 0;
+
+/** The top of a bucket has no marker, so the job leaves that of a folder whose contents went there. */
+async function removeMarker(folder: ObjectRef) {
+  const headers = await headObject(folder).catch(unlessRefused);
+  if (headers?.get("content-length") === "0") await deleteObject(folder);
 }
 
 async function transferObject(
@@ -42,13 +42,15 @@ async function transferObject(
   try {
     await transfer(from, to, await versioningOf(to.bucket, signal), signal);
   } catch (error) {
+    if (error instanceof ApiError && error.status === 404 && error.code !== "NoSuchBucket") throw gone(from);
     throw error instanceof KeyExists ? new Error(`“${to.key}” exists. Delete it first, or choose another name.`) : error;
   }
 }
 
 /** No job reads a snapshot, so the browser asks for each copy. */
 async function copyFromSnapshot(source: ObjectRef, target: ObjectRef, signal: AbortSignal, onProgress: (text: string) => void) {
-  const keys = await listKeys(source.bucket, source.key, signal);
+  // A folder's own marker has no name at the top of a bucket.
+  const keys = (await listKeys(source.bucket, source.key, signal)).filter((key) => target.key || key !== source.key);
   const versioning = await versioningOf(target.bucket, signal);
   let objects = 0;
   const soFar = () => `Copied ${objects} of ${plural(keys.length, "object")}.`;
@@ -76,17 +78,19 @@ export function Transfer({ source, rename, onDone }: Props) {
   const past = rename ? "Renamed" : "Copied";
 
   async function transferFolder(target: ObjectRef, form: Values, signal: AbortSignal) {
-    if (!form.has("merge") && (await listObjects(target.bucket, { prefix: target.key, limit: 1 }, signal)).objects.length > 0)
+    if (!(await hasKeys(source, signal))) throw gone(source);
+    if (target.key && !form.has("merge") && (await hasKeys(target, signal)))
       throw new Error(`The folder “${target.key}” exists, so nothing was ${past.toLowerCase()}.`);
     if (snapshotOf(source.bucket)) return noticingInterruption(() => copyFromSnapshot(source, target, signal, setProgress));
     const body = { action: verb.toLowerCase(), prefix: source.key, to_bucket: target.bucket, to_prefix: target.key };
     const stillPublic = await closing.close(form, signal);
     const result = await jobs.run(v1`/buckets/${source.bucket}/bulk`, [body], past.toLowerCase(), signal);
+    if (rename && !target.key) await removeMarker(source);
     return { ...result, warnings: [...result.warnings, ...stillPublic] };
   }
 
   async function run(form: Values, signal: AbortSignal) {
-    const target = targetOf(source, form);
+    const target = destinationOf(source, form.text("bucket") || source.bucket, form.raw("key"));
     if (isFolder(source)) {
       const result = await transferFolder(target, form, signal);
       return { ...result, done: `${past} ${plural(result.objects, "object")}.` };
@@ -100,7 +104,13 @@ export function Transfer({ source, rename, onDone }: Props) {
       {!rename && (
         <Field label="To bucket" name="bucket" required defaultValue={snapshotOf(source.bucket)?.source ?? source.bucket} />
       )}
-      <Field label="New name" name="key" required defaultValue={source.key} help="The full key, with its folders." />
+      <Field
+        label="New name"
+        name="key"
+        required
+        defaultValue={source.key}
+        help="The full key, with its folders. / is the top of the bucket."
+      />
       {isFolder(source) && (
         <Check name="merge" label="Merge with an existing folder" help="An object whose new name exists stays where it is." />
       )}

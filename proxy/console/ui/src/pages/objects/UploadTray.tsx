@@ -20,6 +20,11 @@ export function UploadTray() {
   const [sent, total] = [sum(counted, (upload) => upload.sent), sum(counted, (upload) => upload.file.size)];
   const failed = having("failed").length;
   const existing = having("exists");
+  const figures = [
+    counted.length > 0 && `${bytes(sent)} of ${bytes(total)}`,
+    failed > 0 && `${count(failed)} failed`,
+    existing.length > 0 && `${plural(existing.length, "name")} taken`,
+  ];
   return (
     <section class="card tray" aria-label="Uploads">
       <div class="card-header">
@@ -27,11 +32,7 @@ export function UploadTray() {
           <h2 aria-live={active ? "off" : "polite"}>
             {count(having("done").length)} of {plural(all.length, "file")} uploaded
           </h2>
-          <p class="muted small">
-            {bytes(sent)} of {bytes(total)}
-            {failed > 0 && ` · ${count(failed)} failed`}
-            {existing.length > 0 && ` · ${plural(existing.length, "name")} taken`}
-          </p>
+          <p class="muted small">{figures.filter(Boolean).join(" · ")}</p>
         </div>
         {!active && failed > 0 && <Button onClick={() => retry(having("failed"))}>Retry</Button>}
         {!active && existing.length > 0 && <Button onClick={() => openDialog(<Replace held={existing} />)}>Replace</Button>}
@@ -87,6 +88,7 @@ const Row = ({ upload }: { upload: Upload }) => (
       <span class="grow truncate" title={upload.key}>
         {upload.key}
       </span>
+      <span class="muted small">{bytes(upload.file.size)}</span>
       {upload.state === "sending" ? (
         <span class="muted small">{Math.floor((100 * upload.sent) / (upload.file.size || 1))}%</span>
       ) : (

@@ -1,7 +1,8 @@
 import { Download, History, Trash2 } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { baseName, deleteObject, listObjects, type ObjectRef } from "../../api/objects";
-import type { StoredObject } from "../../api/types";
+import { get, v1 } from "../../api/rest";
+import type { Bucket, StoredObject } from "../../api/types";
 import { bytes, instant } from "../../lib/format";
 import { useQuery } from "../../lib/query";
 import { Button, IconButton } from "../../ui/Button";
@@ -13,6 +14,7 @@ import { Badge } from "../../ui/Status";
 import { Table } from "../../ui/Table";
 import { download } from "./links";
 import { Restore } from "./Restore";
+import type { Rights } from "./rights";
 
 const pageSize = 50;
 
@@ -20,7 +22,10 @@ type Props = { object: ObjectRef; version: StoredObject };
 
 const refOf = ({ object, version }: Props) => ({ ...object, version: version.version || "null" });
 
-export function Versions({ object }: { object: ObjectRef }) {
+export function Versions({ object, rights }: { object: ObjectRef; rights: Rights }) {
+  // Undo refuses to delete the versions that it keeps, and frees the others by itself.
+  const undo = useQuery(object.bucket, (signal) => get<Bucket>(v1`/buckets/${object.bucket}`, signal)).data?.undo;
+  const offers = { restorable: rights.write, deletable: rights.deleteVersion && !undo };
   const [cursors, setCursors] = useState<string[]>([]);
   const after = cursors.at(-1);
   const query = useQuery(`${object.key}/${after}`, async (signal) => {
@@ -37,7 +42,7 @@ export function Versions({ object }: { object: ObjectRef }) {
   const only = !after && query.data?.versions.length === 1 ? query.data.versions[0] : undefined;
   if (only && refOf({ object, version: only }).version === "null") return null; // an unversioned object
   return (
-    <Card title="Versions">
+    <Card title="Versions" about={undo && `Undo keeps each version for ${undo} after it is overwritten or deleted.`}>
       <Loaded query={query}>
         {({ versions, next }) => (
           <>
@@ -57,7 +62,11 @@ export function Versions({ object }: { object: ObjectRef }) {
                   ),
                 },
                 { title: "Size", kind: "number", cell: (v) => (v.deleted ? "Delete marker" : bytes(v.size)) },
-                { title: "Actions", kind: "narrow", cell: (version) => <Actions object={object} version={version} /> },
+                {
+                  title: "Actions",
+                  kind: "narrow",
+                  cell: (version) => <Actions object={object} version={version} {...offers} />,
+                },
               ]}
             />
             {(after || next) && (
@@ -73,9 +82,9 @@ export function Versions({ object }: { object: ObjectRef }) {
   );
 }
 
-const Actions = (props: Props) => (
+const Actions = ({ restorable, deletable, ...props }: Props & { restorable: boolean; deletable: boolean }) => (
   <>
-    {!props.version.deleted && !props.version.latest && (
+    {restorable && !props.version.deleted && !props.version.latest && (
       <IconButton
         icon={History}
         label="Restore this version"
@@ -85,7 +94,7 @@ const Actions = (props: Props) => (
     {!props.version.deleted && (
       <IconButton icon={Download} label="Download this version" onClick={() => download(refOf(props))} />
     )}
-    <IconButton icon={Trash2} label="Delete this version" onClick={() => openDialog(<Delete {...props} />)} />
+    {deletable && <IconButton icon={Trash2} label="Delete this version" onClick={() => openDialog(<Delete {...props} />)} />}
   </>
 );
 

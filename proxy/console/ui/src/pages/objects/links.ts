@@ -33,8 +33,13 @@ export const download = (ref: ObjectRef) => follow(downloadLink(ref), { download
 /** A dry run comes first, because a browser does not say why a download failed. */
 async function folderLink(bucket: string, prefix: string) {
   const path = v1`/buckets/${bucket}/zip`;
-  const size = await get<{ objects: number; bytes: number }>(path, undefined, { prefix, dry_run: true });
+  const size = await get<{ objects: number; bytes: number; escaped?: number }>(path, undefined, { prefix, dry_run: true });
   toast(`Downloading ${plural(size.objects, "object")}, ${bytes(size.bytes)}.`);
+  if (size.escaped)
+    toast(
+      `The zip file percent-encodes ${plural(size.escaped, "name")} that would be unsafe to extract, such as “..” or one with a backslash.`,
+      "warn",
+    );
   return presignedURL(path, { prefix }, 60, (await liveSession()).temporary, now());
 }
 
