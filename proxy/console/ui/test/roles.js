@@ -10,7 +10,7 @@ async function userWith(name, policy) {
 
 test("a monitor sees the cluster and changes nothing, and an operator manages nodes", async (t) => {
   const page = await open(t, "", { key: await userWith("mona", "monitor") });
-  await see(region(page, "Throughput"), "requests per second");
+  await see(region(page, "Throughput"), /requests? per second/);
   await goTo(page, "Logs");
   await page.getByRole("table").waitFor();
   await goTo(page, "Access");

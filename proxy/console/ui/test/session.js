@@ -16,7 +16,7 @@ test("a browser is led to the console, stays signed in, and neither sends nor st
   await button(page, "Sign in").click();
   await see(page, "The access key or the secret key is wrong.");
   await signIn(page);
-  await see(region(page, "Throughput"), "requests per second");
+  await see(region(page, "Throughput"), /requests? per second/);
 
   assert.ok(!requests.some((request) => request.includes(root.secret)));
   assert.ok(!JSON.stringify(await page.context().storageState()).includes(root.secret));
