@@ -298,6 +298,10 @@ type Mountpath struct {
 	Doubted int64 `json:"doubted,omitempty"`
 	// GarbageBytes is the part of Used in volumes that vacuum can free.
 	GarbageBytes int64 `json:"garbage_bytes,omitempty"`
+	// UncodedBytes is the part of Used in copies that wait for erasure coding.
+	UncodedBytes int64 `json:"uncoded_bytes,omitempty"`
+	// SpaceWithheld says that vacuum has stopped, because the filesystem keeps the space of removed files, as for a snapshot.
+	SpaceWithheld bool `json:"space_withheld,omitempty"`
 	// WaitingBytes is the part of Used in emptied files that stay for a copy of the node that may be under way.
 	WaitingBytes int64 `json:"waiting_bytes,omitempty"`
 	// A copy of the node that ran at any time from WaitsEndedFrom to WaitsEndedTo may be incomplete, because emptied

@@ -84,6 +84,7 @@ type Account struct {
 	debt          debt
 	refusals      refusals
 	leftovers     leftovers
+	returns       returns
 }
 
 // New returns an account that shares its filesystem with no other.
@@ -106,9 +107,10 @@ func (a *Account) Refresh() error {
 	if rule := a.rule.Load(); rule != nil {
 		a.reserve.Store((*rule)(u.Total))
 	}
-	a.reported.Store(u.Free)
+	rise := u.Free - a.reported.Swap(u.Free)
 	a.base.Store(max(0, u.Free-a.unusable.Load()) + a.ballastBytes() + spent)
 	a.spentThen.Store(spent)
+	a.noteRise(rise)
 	return nil
 }
 
@@ -128,6 +130,13 @@ func (a *Account) Free() int64 { return max(0, a.base.Load()-a.shared.spent.Load
 
 // Reserved is the bytes that clients leave free.
 func (a *Account) Reserved() int64 { return a.reserve.Load() }
+
+// Margin is the room for clients below which a disk is nearly full. New writes then wait for space that is about to
+// return, and leave the margin to those that are under way.
+func (a *Account) Margin() int64 { return a.Reserved() / 4 }
+
+// NearlyFull reports whether clients have no more than the Margin.
+func (a *Account) NearlyFull() bool { return a.Room(Client) <= a.Margin() }
 
 // Spent reports whether next to nothing but the ballast is left.
 func (a *Account) Spent() bool {

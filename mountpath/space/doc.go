@@ -17,5 +17,7 @@
 // A program that takes every freed block gets the ballast too, but not the Spares.
 // What an index has yet to flush is the account's debt (Owe, Pay): it raises the limit of Reclaim and enlarges the ballast.
 //
+// A snapshot keeps the space of removed files. The account notices that, and has vacuum stop copying (Expect, MayCopy).
+//
 // The package starts no goroutine. Its locks are leaves, but that of the ballast is held during I/O.
 package space

@@ -83,6 +83,16 @@ func (l *leftovers) forget(name string) {
 // LeftoverBytes returns the size of all leftovers. It does not wait for the disk.
 func (a *Account) LeftoverBytes() int64 { return a.leftovers.bytes.Load() }
 
+// EachLeftover calls visit with the date and size of each leftover. A new one has the date 0. visit must not use the account.
+func (a *Account) EachLeftover(visit func(since, bytes int64)) {
+	l := &a.leftovers
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, x := range l.files {
+		visit(x.since, x.bytes)
+	}
+}
+
 // TendLeftovers removes the leftovers for whose date due returns true, and says whether new ones are accepted.
 // now is in Unix milliseconds.
 func (a *Account) TendLeftovers(accept bool, now int64, due func(since int64) bool) error {

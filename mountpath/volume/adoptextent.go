@@ -335,7 +335,13 @@ func (b *batch) unstage(writes []writeOf) {
 func (s *Store) giveUpWrite(w writeOf, ops []*op, later bool) error {
 	return s.commitFunc(func(b *batch) error {
 		b.passOver(ops)
+		for _, o := range ops {
+			o.file.abandoned.Store(true)
+		}
 		if staged, err := s.isKey(b.r, writeKey(nil, spaceStaged, w.ID)); err != nil || !staged {
+			return err
+		}
+		if err := b.markAbandoned(w.ID); err != nil {
 			return err
 		}
 		return b.dropWrite(w, w.ID, later)

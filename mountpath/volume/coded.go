@@ -131,7 +131,7 @@ func (b *batch) take(x *taken, held bool) error {
 	}
 	if s.prefers(x.at, old.Place) {
 		old.Shadows += s.shade(old.Place)
-		b.unlive(old.Place, false)
+		b.unliveCoded(old.Place)
 		b.enlive(x.at, false, rec.Modified)
 		old.Place = x.at
 	} else {
@@ -155,7 +155,7 @@ func (b *batch) takeExtent(x *taken, held bool) error {
 	if old.PayloadHash != rec.PayloadHash || !b.s.prefers(x.at, old.Place) {
 		return nil
 	}
-	b.unlive(old.Place, false)
+	b.unliveCoded(old.Place)
 	b.enlive(x.at, false, ais.Stamp{})
 	old.Place = x.at
 	b.key = extentKey(b.key[:0], rec.Write, rec.Sequence)
@@ -413,4 +413,16 @@ func (ix *index) forListRows(prefix []byte, fn func(*format.System, *systemRow) 
 		err = ix.indexError(e)
 	}
 	return err
+}
+
+// unliveCoded is unlive for a record that is in a coded set from now on.
+func (b *batch) unliveCoded(old place) {
+	b.unlive(old, false)
+	if old.Volume.Coded() || b.replay {
+		return
+	}
+	b.s.counters.coded.Add(old.Size)
+	if f := b.s.file(old.Volume); f != nil {
+		f.coding.Begin(codingPause)
+	}
 }

@@ -52,6 +52,8 @@ type file struct {
 
 	ending     atomic.Bool // its lane is to close it
 	rest       flow.Rest   // from vacuum, after a failure
+	coding     flow.Rest   // erasure coding has just taken records from it
+	abandoned  atomic.Bool // it has extents of a write that was given up
 	retained   retainedTombs
 	wait       waitState
 	tombsSince int64       // of a cold volume: counters.unshadowed when it was made, else -1

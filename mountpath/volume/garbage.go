@@ -84,6 +84,12 @@ func (r *vacuumRules) toClose(all []weighed, least int64) (ids []ais.VolumeID) {
 	return ids
 }
 
+// soonDue reports whether vacuum takes a volume by itself, if it closes the open ones with so many dead bytes.
+func (r *vacuumRules) soonDue(w *weighed, closeAt int64) bool {
+	due := w.part() > r.garbage && w.last <= r.oldest && (!w.open || w.dead >= closeAt)
+	return (due || w.begun) && !w.resting
+}
+
 // closeAt returns the dead bytes for which an open volume is closed at once. Seven lanes at that limit hold a small part
 // of the live bytes, and of the disk.
 func (r *vacuumRules) closeAt(live int64) int64 { return min(max(16<<20, live/32), r.volume/4) }
@@ -98,7 +104,11 @@ func (s *Store) rules() vacuumRules {
 func (s *Store) Garbage() []Garbage {
 	rules := s.rules()
 	all, _ := s.weigh(&rules)
-	return append(rules.choose(all), s.codedGarbage()...)
+	due := rules.choose(all)
+	if !s.space.MayCopy() {
+		due = slices.DeleteFunc(due, func(g Garbage) bool { return g.Live > negligibleLive })
+	}
+	return append(due, s.codedGarbage()...)
 }
 
 // weigh returns the volumes that are open or may be due under some rules, and the dead bytes of the other sealed ones.

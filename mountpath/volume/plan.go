@@ -10,7 +10,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/disk/disktime"
-	"github.com/ais/ais/mountpath/space"
 	"github.com/ais/ais/mountpath/volume/format"
 )
 
@@ -30,23 +29,36 @@ type PlanOptions struct {
 	// Idle is for how long a volume has had to lie still, if nobody has asked for all.
 	Idle time.Duration
 	All  bool // volumes that were closed early, too
+	// Spread, if not 0, bounds the padding: it is the most bytes of the data shards for each byte of the records.
+	// A set then exceeds Body where it must.
+	Spread float64
 }
 
+// EvenSpread is the PlanOptions.Spread of a set that wastes next to nothing.
+const EvenSpread = 17.0 / 16
+
 // Plan is what a set is to hold: live records of sealed volumes, which stay readable until Close. Nothing of it is durable.
+// The zero value is ready for Gather, which is followed by Finish.
 type Plan struct {
-	s      *Store
-	set    ais.SetID
-	bucket ais.BucketID
-	files  []*file
-	bodies [][]planned
-	fill   bodyFill
-	last   []recent
-	next   Position
+	set      ais.SetID
+	bucket   ais.BucketID
+	sources  []planSource
+	gathered []planned // until Finish
+	bodies   [][]planned
+	fill     bodyFill
+	last     []recent
+	next     Position
+}
+
+// planSource is a volume with planned records.
+type planSource struct {
+	store *Store
+	file  *file
 }
 
 // planned is a record with its places now and in its shard.
 type planned struct {
-	file uint32 // in Plan.files
+	file uint32 // in Plan.sources
 	head uint32 // bytes
 	from int64
 	size int64
@@ -72,7 +84,7 @@ func (s *Store) packable(f *file, o *PlanOptions) bool {
 	return row.End >= s.sealSize() && s.opt.Now()-row.LastUnix >= o.Idle.Milliseconds()
 }
 
-// Packable is a volume that Plan would look at.
+// Packable is a volume that Plan.Gather would look at.
 type Packable struct {
 	Live  int64 // bytes
 	Moved bool  // vacuum has written it, or what fills copies
@@ -98,23 +110,31 @@ func (s *Store) packableOf(files []*file, idle time.Duration, all bool) map[ais.
 	return found
 }
 
-// Plan picks live records for one set, from the oldest volumes that are done with. There are none if there is nothing to
-// pack. looked are the volumes that were walked to their end: nothing is left in them that Want accepts.
+// Gather adds live records of a store to the plan, from the oldest volumes that are done with. All calls for a plan
+// have the same Set, Bucket, Body and Spread, and none follows once it is Full. looked are the volumes that were walked
+// to their end: nothing is left in them that Want accepts. An error closes the plan.
+//
 // It reads the index and no volume, but first does what ListUncoded has left to do.
-func (s *Store) Plan(ctx context.Context, o PlanOptions) (p *Plan, looked []ais.VolumeID, err error) {
+func (p *Plan) Gather(ctx context.Context, s *Store, o PlanOptions) (looked []ais.VolumeID, err error) {
+	defer func() {
+		if err != nil {
+			p.Close()
+		}
+	}()
 	data, _, ok := o.Set.Shape()
 	if !ok {
-		return nil, nil, ais.Errorf(ais.Invalid, "invalid coded set id %s", o.Set)
+		return nil, ais.Errorf(ais.Invalid, "invalid coded set id %s", o.Set)
 	}
 	if err := s.enter(); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	defer s.leave()
 	if err := s.scanToEnd(ctx, o.Bucket); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	p = &Plan{s: s, set: o.Set, bucket: o.Bucket, bodies: make([][]planned, data), fill: make(bodyFill, data), last: make([]recent, data)}
-	var all []planned
+	if p.set == 0 {
+		*p = Plan{set: o.Set, bucket: o.Bucket, bodies: make([][]planned, data), fill: make(bodyFill, data), last: make([]recent, data)}
+	}
 	for _, v := range s.uncoded.volumesOf(o.Bucket) {
 		if o.Skip != nil && o.Skip(v) {
 			continue
@@ -123,29 +143,51 @@ func (s *Store) Plan(ctx context.Context, o PlanOptions) (p *Plan, looked []ais.
 		if f == nil || !s.packable(f, &o) || !f.acquire() {
 			continue
 		}
-		p.files = append(p.files, f)
-		full, err := p.gather(ctx, f, &o, &all)
+		p.sources = append(p.sources, planSource{s, f})
+		err := p.gather(ctx, s, f, &o)
 		if err != nil {
-			p.Close()
-			return nil, nil, fmt.Errorf("volume %s: %w", f.id, err)
+			return nil, fmt.Errorf("volume %s: %w", f.id, err)
 		}
-		if full {
+		if p.Full() {
 			break
 		}
 		looked = append(looked, f.id)
 	}
+	return looked, nil
+}
+
+// Full reports whether a record did not fit.
+func (p *Plan) Full() bool { return p.next != Position{} }
+
+// Finish ends the gathering. If spread is not 0, it leaves out the largest records until the others are within that
+// PlanOptions.Spread. If no record is left, it closes the plan and reports false.
+func (p *Plan) Finish(spread float64) bool {
+	all := p.gathered
+	p.gathered = nil
+	slices.SortStableFunc(all, func(a, b planned) int { return cmp.Compare(b.size, a.size) })
+	for len(all) > 0 && !p.fills(all, spread) {
+		all = all[1:]
+	}
 	if len(all) == 0 {
 		p.Close()
-		return nil, looked, nil
+		return false
 	}
 	p.deal(all)
-	return p, looked, nil
+	return true
+}
+
+// fills reports whether sorted records fill the bodies within a spread.
+func (p *Plan) fills(all []planned, spread float64) bool {
+	clear(p.fill)
+	for _, x := range all {
+		p.fill.add(x.size)
+	}
+	return spread == 0 || p.fill.within(spread)
 }
 
 // deal gives each record a place: the largest first, each in the shortest body, so that all come out nearly even. Within a body they
 // lie as they do now, so that they are read in one sweep.
 func (p *Plan) deal(all []planned) {
-	slices.SortStableFunc(all, func(a, b planned) int { return cmp.Compare(b.size, a.size) })
 	clear(p.fill)
 	for _, x := range all {
 		shard := p.fill.add(x.size)
@@ -162,17 +204,17 @@ func (p *Plan) deal(all []planned) {
 }
 
 // gather finds what is to be packed of one volume, as long as there is room in the set.
-func (p *Plan) gather(ctx context.Context, f *file, o *PlanOptions, all *[]planned) (full bool, err error) {
+func (p *Plan) gather(ctx context.Context, s *Store, f *file, o *PlanOptions) error {
 	from := int64(0)
 	if o.From.Volume == f.id {
 		from = o.From.Offset
 	}
 	stop := ais.Errorf(ais.Exhausted, "the coded set is full")
-	err = p.s.forUncoded(ctx, o.Bucket, f.id, from, func(x *uncodedRecord) error {
+	err := s.forUncoded(ctx, o.Bucket, f.id, from, func(x *uncodedRecord) error {
 		if x.rec.Type == format.TypeExtent {
-			staged, err := p.s.isKey(p.s.db, writeKey(nil, spaceStaged, x.rec.Write))
+			staged, err := s.isKey(s.db, writeKey(nil, spaceStaged, x.rec.Write))
 			if err != nil || staged { // what nobody names yet may go
-				return p.s.readError(err)
+				return s.readError(err)
 			}
 		}
 		if !o.Want(x.rec.Slot) {
@@ -181,28 +223,40 @@ func (p *Plan) gather(ctx context.Context, f *file, o *PlanOptions, all *[]plann
 			}
 			return nil
 		}
-		if p.s.lost(x.at) { // its repair is listed in turn
+		if s.lost(x.at) { // its repair is listed in turn
 			return nil
 		}
 		size := x.size()
-		if p.full(o, size) {
+		if p.full(o, s.ShardSize(), size) {
 			p.next = Position{f.id, x.at.Off}
 			return stop
 		}
 		p.fill.add(size)
-		*all = append(*all, planned{file: uint32(len(p.files) - 1), head: uint32(x.at.HeadLen), from: x.at.Off, size: size})
+		p.gathered = append(p.gathered, planned{file: uint32(len(p.sources) - 1), head: uint32(x.at.HeadLen), from: x.at.Off, size: size})
 		return nil
 	})
 	if err == stop {
-		return true, nil
+		return nil
 	}
-	return false, err
+	return err
 }
 
-// full reports whether the set should end before a further record. On a small disk it ends early, as soon as it is even.
-func (p *Plan) full(o *PlanOptions, next int64) bool {
-	bytes, bodies := p.fill.total(), int64(len(p.fill))
-	return bytes > 0 && (bytes+next > bodies*o.Body || bytes+next > bodies*p.s.ShardSize() && p.fill.even())
+// full reports whether the set should end before a further record. On a small disk, whose shards should be at most
+// suitable bytes long, it ends early as soon as it is even.
+func (p *Plan) full(o *PlanOptions, suitable, next int64) bool {
+	bytes := p.fill.total()
+	exceeds := func(body int64) bool { return bytes > 0 && bytes+next > int64(len(p.fill))*body }
+	if o.Spread == 0 {
+		return exceeds(o.Body) || exceeds(suitable) && p.fill.even()
+	}
+	// One extent takes as much of each disk as an extent in each body, so a smaller set would not fit sooner.
+	large := exceeds(max(o.Body, 2*ais.ExtentMax))
+	return large && p.fill.within(o.Spread) || exceeds(min(o.Body, suitable)) && p.fill.even()
+}
+
+// within reports whether the bodies with their padding take at most spread times the bytes of their records.
+func (f bodyFill) within(spread float64) bool {
+	return float64(int64(len(f))*slices.Max(f)) <= spread*float64(f.total())
 }
 
 // Set is the set that is planned.
@@ -230,10 +284,10 @@ func (p *Plan) Size() int64 { return p.fill.size() }
 
 // Close lets the volumes go.
 func (p *Plan) Close() {
-	for _, f := range p.files {
-		f.release()
+	for _, from := range p.sources {
+		from.file.release()
 	}
-	p.files = nil
+	p.sources = nil
 }
 
 // ReadAt fills b with what lies from an offset on in the file of a data shard, behind its header: records as they will lie
@@ -242,10 +296,6 @@ func (p *Plan) ReadAt(shard int, b []byte, off int64) error {
 	if shard < 0 || shard >= len(p.bodies) || off < headerEnd || off+int64(len(b)) > headerEnd+p.Size() {
 		return ais.Errorf(ais.Invalid, "%d bytes at offset %d of shard %d are outside the plan", len(b), off, shard)
 	}
-	if err := p.s.enter(); err != nil {
-		return err
-	}
-	defer p.s.leave()
 	body := p.bodies[shard]
 	i, _ := slices.BinarySearchFunc(body, off, func(x planned, off int64) int {
 		if x.to+x.size <= off {
@@ -272,31 +322,41 @@ func (p *Plan) ReadAt(shard int, b []byte, off int64) error {
 	return nil
 }
 
-// class is that of the plan's reads. Coding is upkeep until clients wait for the space that it frees.
-func (p *Plan) class() disktime.Class {
-	if p.s.Space().Room(space.Client) <= 0 {
-		return disktime.Client
+// read fills b with a record or its head, and verifies that. Coding is upkeep until clients wait for the space
+// that it frees.
+func (from planSource) read(b []byte, off int64) (rec format.Record, headLen int, err error) {
+	s, at := from.store, place{Volume: from.file.id, Off: off}
+	if err := s.enter(); err != nil {
+		return rec, 0, err
 	}
-	return disktime.Upkeep
+	defer s.leave()
+	class := disktime.Upkeep
+	if s.space.NearlyFull() {
+		class = disktime.Client
+	}
+	if err := s.readPlace(from.file, class, b, at); err != nil {
+		return rec, 0, err
+	}
+	rec, headLen, err = format.DecodeHead(b, from.file.placeID, off)
+	if err == nil && len(b) > headLen {
+		err = format.VerifyPayload(&rec, b[headLen:])
+	}
+	if err != nil {
+		return rec, 0, s.corruptAt(at, "%w", err)
+	}
+	return rec, headLen, nil
 }
 
 // load reads a record, and gives it the place that it will have.
 func (p *Plan) load(shard int, x *planned, into *recent) error {
-	f := p.files[x.file]
 	if int64(cap(into.buf)) < x.size {
 		into.buf = make([]byte, max(x.size, 64<<10))
 	}
 	into.to = 0
 	b := into.buf[:x.size]
-	if err := p.s.readPlace(f, p.class(), b, place{Volume: f.id, Off: x.from}); err != nil {
-		return err
-	}
-	rec, n, err := format.DecodeHead(b, f.placeID, x.from)
-	if err == nil {
-		err = format.VerifyPayload(&rec, b[n:])
-	}
+	rec, n, err := p.sources[x.file].read(b, x.from)
 	if err != nil {
-		return p.s.corruptAt(place{Volume: f.id, Off: x.from}, "%w", err)
+		return err
 	}
 	format.Place(b[:n], p.set.Volume(shard), x.to, uint64(x.to))
 	clear(b[n+int(rec.Stored)+rec.TableLen():])
@@ -307,10 +367,6 @@ func (p *Plan) load(shard int, x *planned, into *recent) error {
 // References calls fn with references to what was packed, some at a time, for Take here and at the other copies.
 func (p *Plan) References(ctx context.Context, fn func([]Packed) error) error {
 	const atOnce = 4096
-	if err := p.s.enter(); err != nil {
-		return err
-	}
-	defer p.s.leave()
 	var l []Packed
 	for shard, body := range p.bodies {
 		for i := range body {
@@ -318,14 +374,9 @@ func (p *Plan) References(ctx context.Context, fn func([]Packed) error) error {
 				return ais.Errorf(ais.Canceled, "report erasure-coded records: %w", err)
 			}
 			x := &body[i]
-			f := p.files[x.file]
-			head := make([]byte, x.head)
-			if err := p.s.readPlace(f, p.class(), head, place{Volume: f.id, Off: x.from}); err != nil {
-				return err
-			}
-			rec, _, err := format.DecodeHead(head, f.placeID, x.from)
+			rec, _, err := p.sources[x.file].read(make([]byte, x.head), x.from)
 			if err != nil {
-				return p.s.corruptAt(place{Volume: f.id, Off: x.from}, "%w", err)
+				return err
 			}
 			to := place{Volume: p.set.Volume(shard), Off: x.to, Size: x.size, HeadLen: int(x.head)}
 			if l = append(l, Packed{Slot: rec.Slot, Reference: referenceTo(&rec, to)}); len(l) == atOnce {

@@ -47,6 +47,9 @@ func (a *storeSpace) admit(p space.Priority, bytes int64) (space.Reservation, er
 		p = a.ForReplica(bytes)
 	}
 	r, err := a.Reserve(p, bytes, who)
+	if err != nil && a.s.protects() {
+		r, err = a.reserveKept(p, bytes, who)
+	}
 	if err != nil {
 		a.s.wakeKeeper()
 	}

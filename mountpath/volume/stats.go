@@ -42,7 +42,7 @@ func (s *Store) Stats() Stats {
 	x.Live = sum.live
 	x.Dead = sum.dead
 	x.Tombs = sum.tombs
-	x.Waiting = sum.waiting + s.space.LeftoverBytes()
+	x.Waiting = s.Loans().Kept()
 	x.Shortfall = s.Shortfall()
 	x.EarlyEnds = s.early.recent(s)
 	coded := s.shards.total()

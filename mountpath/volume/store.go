@@ -141,6 +141,7 @@ type Store struct {
 // counters are what Stats reports.
 type counters struct {
 	vacuumed, reclaimed, torn, damaged atomic.Int64
+	coded                              atomic.Int64  // bytes of records that have moved from volumes into coded sets
 	unshadowed                         atomic.Int64  // volumes vacuumed whose going may let tombstones go
 	tombstones                         atomic.Uint64 // see Store.TombstonesAdded
 	nameRows                           atomic.Int64  // see Store.NameRowsRead
@@ -289,6 +290,7 @@ func (s *Store) Run(ctx context.Context) error {
 	jobs.Go(func() { s.runDropper(ctx) })
 	jobs.Go(func() { s.runTagBacklog(ctx) })
 	jobs.Go(func() { s.runUncoded(ctx) })
+	jobs.Go(func() { s.Loans().runCounts(ctx) })
 	jobs.Go(func() { s.loadRowFilter(ctx) })
 	jobs.Go(func() { _ = s.readError(s.indexError(s.gaps.Run(ctx, s.db))) }) // an error stops the store
 	for i := range s.fills {

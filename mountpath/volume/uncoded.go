@@ -35,10 +35,14 @@ type uncodedTable struct {
 	wake chan struct{} // asked is not empty
 	turn chan struct{} // holds a token during a step of a scan
 
+	outdated chan struct{} // a tally is
+
 	mu      sync.Mutex
 	buckets map[ais.BucketID]*followed
-	asked   map[ais.BucketID]bool // for the next step of their scan
-	epoch   ais.Epoch             // as in spaceFollowEpoch
+	asked   map[ais.BucketID]bool  // for the next step of their scan
+	epoch   ais.Epoch              // as in spaceFollowEpoch
+	tallies map[ais.VolumeID]tally // of the volumes in any list
+	scans   int                    // counts the ends of scans and of lists, which outdate a count that is under way
 }
 
 // followed is the state of one bucket.
@@ -48,8 +52,8 @@ type followed struct {
 }
 
 func newUncodedTable() *uncodedTable {
-	return &uncodedTable{wake: make(chan struct{}, 1), turn: make(chan struct{}, 1),
-		buckets: map[ais.BucketID]*followed{}, asked: map[ais.BucketID]bool{}}
+	return &uncodedTable{wake: make(chan struct{}, 1), turn: make(chan struct{}, 1), outdated: make(chan struct{}, 1),
+		buckets: map[ais.BucketID]*followed{}, asked: map[ais.BucketID]bool{}, tallies: map[ais.VolumeID]tally{}}
 }
 
 // addVolume reports whether the bucket is followed.
@@ -63,6 +67,7 @@ func (t *uncodedTable) addVolume(bucket ais.BucketID, v ais.VolumeID) bool {
 	i, known := slices.BinarySearch(f.volumes, v)
 	if !known {
 		f.volumes = slices.Insert(f.volumes, i, v)
+		t.outdate(v, +1)
 	}
 	return true
 }
@@ -77,6 +82,53 @@ func (t *uncodedTable) removeVolume(bucket ais.BucketID, v ais.VolumeID) {
 	i, known := slices.BinarySearch(f.volumes, v)
 	if known {
 		f.volumes = slices.Delete(f.volumes, i, i+1)
+		t.outdate(v, -1)
+	}
+}
+
+// outdate has a volume counted again, and changes the number of its buckets. mu is held.
+func (t *uncodedTable) outdate(v ais.VolumeID, buckets int) {
+	x := t.tallies[v]
+	x.buckets += buckets
+	x.counted = false
+	if x.buckets == 0 {
+		delete(t.tallies, v)
+	} else {
+		t.tallies[v] = x
+	}
+}
+
+// outdateAll is outdate for the volumes of a bucket whose records have begun or ceased to count. mu is held.
+func (t *uncodedTable) outdateAll(f *followed, buckets int) {
+	t.scans++
+	for _, v := range f.volumes {
+		t.outdate(v, buckets)
+	}
+}
+
+func (t *uncodedTable) allTallies() map[ais.VolumeID]tally {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return maps.Clone(t.tallies)
+}
+
+// bucketsIn returns the buckets that have a volume in their list, and the value for setTally.
+func (t *uncodedTable) bucketsIn(v ais.VolumeID) (buckets []ais.BucketID, scans int) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for bucket, f := range t.buckets {
+		if _, listed := slices.BinarySearch(f.volumes, v); listed {
+			buckets = append(buckets, bucket)
+		}
+	}
+	return buckets, t.scans
+}
+
+func (t *uncodedTable) setTally(v ais.VolumeID, scans int, live, other int64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if x, listed := t.tallies[v]; listed && scans == t.scans {
+		t.tallies[v] = tally{buckets: x.buckets, counted: true, live: live, other: other}
 	}
 }
 
@@ -108,11 +160,17 @@ func (t *uncodedTable) setCursor(bucket ais.BucketID, cursor []byte) {
 		t.buckets[bucket] = &followed{}
 	}
 	t.buckets[bucket].cursor = cursor
+	if cursor == nil {
+		t.outdateAll(t.buckets[bucket], 0)
+	}
 }
 
 func (t *uncodedTable) remove(bucket ais.BucketID) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	if f := t.buckets[bucket]; f != nil {
+		t.outdateAll(f, -1)
+	}
 	delete(t.buckets, bucket)
 }
 
@@ -144,7 +202,7 @@ func (t *uncodedTable) takeAsked() []ais.BucketID {
 	return asked
 }
 
-// Uncoded returns the volumes that Plan would look at for a bucket. It does not wait for the disk. While the store has
+// Uncoded returns the volumes that Plan.Gather would look at for a bucket. It does not wait for the disk. While the store has
 // not listed the bucket's records, it returns none and has that done in the background.
 func (s *Store) Uncoded(bucket ais.BucketID, idle time.Duration, all bool) map[ais.VolumeID]Packable {
 	cursor, isFollowed := s.uncoded.cursorOf(bucket)

@@ -41,6 +41,13 @@ const (
 	spaceRetry  = 3 * time.Second
 )
 
+// Erasure coding empties a volume gradually. Until codedDead percent of it are dead, vacuum leaves it alone for
+// codingPause after each step, because it would copy what the next step takes.
+const (
+	codedDead   = 90
+	codingPause = time.Second
+)
+
 // negligibleLive is the live bytes of a volume that are moved however full the disk is. Even a volume whose objects
 // are all deleted has some system records.
 const negligibleLive = 64 << 10
@@ -104,6 +111,12 @@ func (s *Store) rest(f *file, d time.Duration) {
 
 func (f *file) vacuumable(row *volRow) bool { return !f.resting() && f.closed(row) }
 
+// optionalCopy reports whether the vacuum of a volume takes space, and serves only to gain more. One that was begun must
+// be finished, and a damaged volume be emptied.
+func (f *file) optionalCopy(row *volRow) bool {
+	return row.Live > negligibleLive && row.VacuumTo == 0 && row.Limit == 0 && !f.data.Damaged()
+}
+
 // vacuumCandidate chooses the volume to vacuum next: one that was begun, else the most urgent. Where vacuums are asked for
 // it begins none, unless space runs short or writers outrun the job.
 func (s *Store) vacuumCandidate() *file {
@@ -118,7 +131,10 @@ func (s *Store) vacuumCandidate() *file {
 	if c := s.config.Load(); c.VacuumAsked && s.garbageThreshold() >= c.VacuumGarbage && !s.cold.outrun() {
 		return nil
 	}
-	due := s.Garbage()
+	due := slices.DeleteFunc(s.Garbage(), func(g Garbage) bool {
+		f := s.file(g.Volume)
+		return f != nil && g.Dead < codedDead && f.coding.Lasts()
+	})
 	switch {
 	case len(due) == 0:
 		return nil
@@ -193,6 +209,9 @@ func (s *Store) vacuum(ctx context.Context, f *file) error {
 		s.cold.throttle.grant(dead)
 		return s.retireVolume(f)
 	}
+	if f.optionalCopy(&row) && !s.space.BeginCopy() {
+		return ais.NounErrorf(ais.Exhausted, ais.NounSpace, "the space of removed files has not come back: a snapshot of the filesystem may hold it")
+	}
 	err := v.shorten(ctx)
 	if err == nil {
 		err = v.walk(ctx)
@@ -266,7 +285,7 @@ func (v *vacuumRun) pass(ctx context.Context, within span, written func(bytes in
 			return err
 		}
 		v.s.cold.review(v.s)
-		if v.s.protects() && !v.s.keepsWaiting() { // writers may need the space before this volume is done
+		if v.s.protects() && (!v.s.keepsWaiting() || v.s.Loans().keptExcess() > 0) { // writers may need the space before this volume is done
 			return v.s.removeEmptied()
 		}
 		return nil
@@ -329,8 +348,8 @@ func (s *Store) removeRetired() error {
 
 // removeEmptied unlinks the emptied volumes that nobody reads any more, and whose wait is over.
 func (s *Store) removeEmptied() error {
-	awake := s.cold.awake(s)
-	if err := errors.Join(s.tendLeftovers(awake), s.removeRemains(awake)); err != nil {
+	awake, cutoff := s.cold.awake(s), s.Loans().keptCutoff()
+	if err := errors.Join(s.tendLeftovers(awake, cutoff), s.removeRemains(awake)); err != nil {
 		return err
 	}
 	earlierWaits := false
@@ -346,7 +365,7 @@ func (s *Store) removeEmptied() error {
 			f.data.Withdraw()
 		}
 		emptied := f.wait.emptied.Load()
-		waits := emptied != nil && !s.waitIsOver(emptied.unix, awake)
+		waits := emptied != nil && emptied.unix > cutoff && !s.waitIsOver(emptied.unix, awake)
 		if waits || !f.data.Idle() || earlierWaits && f.wait.purged.Load() {
 			earlierWaits = earlierWaits || emptied != nil
 			continue
@@ -361,6 +380,9 @@ func (s *Store) removeEmptied() error {
 func (s *Store) removeVolume(f *file, size int64) error {
 	if err := f.data.Close(); err != nil {
 		return fmt.Errorf("volume %s: close: %w", f.id, err)
+	}
+	if f.sound() {
+		s.space.Expect(size)
 	}
 	if err := s.unlink(f); err != nil {
 		return fmt.Errorf("volume %s: remove: %w", f.id, err)

@@ -221,6 +221,7 @@ func (v *vacuumRun) truncate(ctx context.Context) error {
 		}
 		<-time.After(time.Millisecond)
 	}
+	s.space.Expect(size - row.End)
 	w, err := s.opt.FS.OpenFile(f.path, disk.ReadWrite)
 	if err == nil {
 		if err = w.Truncate(row.End); err == nil {

@@ -146,7 +146,7 @@ func (s *Store) resumeWaits() error {
 			}
 		}
 	}
-	return s.tendLeftovers(false)
+	return s.tendLeftovers(false, noCutoff)
 }
 
 // retired returns the volumes in StateUnlinking, in the order of their emptying.
@@ -246,8 +246,8 @@ func (s *Store) removeRemains(awake bool) error {
 	return nil
 }
 
-// tendLeftovers applies the wait to the shards on the store's disk.
-func (s *Store) tendLeftovers(awake bool) error {
+// tendLeftovers applies the wait to the shards on the store's disk. Those from cutoff or before go early.
+func (s *Store) tendLeftovers(awake bool, cutoff int64) error {
 	keeps := s.keepsWaiting()
 	if s.space.RefusedLeftovers() {
 		s.early.note(s)
@@ -256,15 +256,18 @@ func (s *Store) tendLeftovers(awake bool) error {
 		return s.space.TendLeftovers(false, 0, func(int64) bool { return true })
 	}
 	return s.space.TendLeftovers(keeps, s.opt.Now(), func(since int64) bool {
-		if !keeps && !s.outwaited(since) {
+		yields := !keeps || since <= cutoff
+		if yields && !s.outwaited(since) {
 			s.early.note(s)
 		}
-		return !keeps || awake && s.outwaited(since)
+		return yields || awake && s.outwaited(since)
 	})
 }
 
-// EndWait lets no file wait for copies until resume is called. Garbage removes those that do.
+// EndWait lets no file wait for copies until resume is called. Garbage removes those that do. A vacuum that has
+// stopped because no space came back tries once more.
 func (w Sweep) EndWait() (resume func()) {
+	w.s.space.Probe()
 	w.s.cold.hurried.Add(1)
 	return func() { w.s.cold.hurried.Add(-1) }
 }

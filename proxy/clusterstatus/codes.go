@@ -51,6 +51,7 @@ const (
 	codeInspectionLate code = "inspection-late"
 	codeWorkLacksSpace code = "work-lacks-space"
 	codeNearlyFull     code = "nearly-full"
+	codeSpaceWithheld  code = "space-withheld"
 	codeNoRepairRoom   code = "no-repair-room"
 	codeNoMainDisk     code = "no-main-disk"
 	codeBackupAtRisk   code = "backup-at-risk"
@@ -169,6 +170,7 @@ var kinds = []kind{
 	{code: codeInspectionLate, severity: warning, title: "The inspection of a disk is behind", private: true},
 	{code: codeWorkLacksSpace, severity: warning, title: "Background work waits for space", private: true, follows: fullness},
 	{code: codeNearlyFull, severity: warning, title: "The cluster is nearly full", follows: fullness},
+	{code: codeSpaceWithheld, severity: warning, title: "Deletes free no space on a disk", private: true},
 	{code: codeNoRepairRoom, severity: warning, title: "There is no room for a repair", follows: fullness},
 	{code: codeNoMainDisk, severity: warning, title: "A node has no main disk"},
 	{code: codeBackupAtRisk, severity: warning, title: "A recent backup may be incomplete"},

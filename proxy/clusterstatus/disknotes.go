@@ -64,6 +64,10 @@ func (d disk) notes() (notes []note) {
 		notes = append(notes, d.note(codeDiskSlow, "answers late: it is slow, so reads use other copies where there are some").
 			step("Check the disk, and replace it if this lasts", ""))
 	}
+	if d.SpaceWithheld {
+		notes = append(notes, d.note(codeSpaceWithheld, "keeps the space of removed files, as a snapshot of btrfs or ZFS does, so vacuum has stopped").
+			step("Delete snapshots of its filesystem. Vacuum then continues by itself", ""))
+	}
 	if d.Shortage != "" {
 		notes = append(notes, d.note(codeWorkLacksSpace, "has work waiting for space: %s", d.Shortage).
 			step("Add a disk or a node. The work then continues by itself", "").

@@ -18,6 +18,7 @@ func TestEachFaultOfADiskHasItsSteps(t *testing.T) {
 		want string
 	}{
 		{api.Mountpath{State: api.StateEnabled, Slow: true}, codeDiskSlow, "it is slow"},
+		{api.Mountpath{State: api.StateEnabled, SpaceWithheld: true}, codeSpaceWithheld, "Delete snapshots"},
 		{api.Mountpath{State: api.StateLost, Paused: true}, codeDiskHangs, "It returns by itself"},
 		{api.Mountpath{State: api.StateLost, Paused: true, Reopening: rebuilding}, codeDiskReopening, "index, 42 % done (bad sector)"},
 		{api.Mountpath{State: api.StateLost, Error: "it has no identity file; is its disk mounted?"}, codeDiskAbsent, "Mount the disk"},

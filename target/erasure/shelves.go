@@ -185,7 +185,7 @@ func (s *Sets) begin(class disktime.Class, o order, choose func(disks []spread.D
 		w.done()
 		return nil, err
 	}
-	if o.purpose == forEncoding && shelves[at].Folder.RoomFor(space.Client) == 0 { // clients wait for what it frees
+	if o.purpose == forEncoding && shelves[at].Folder.Space().NearlyFull() { // clients wait for what it frees
 		class = disktime.Client
 	}
 	w.file.As(class)

@@ -90,6 +90,7 @@ const (
 
 	vacuumPatience = time.Minute      // for vacuums that are under way when all is to be packed
 	openPatience   = 15 * time.Second // for a volume with a write that its replicas have not taken, perhaps for lack of space
+	urgentPatience = time.Second      // the same, while writes may be waiting
 	vacuumLook     = 100 * time.Millisecond
 )
 
@@ -124,8 +125,43 @@ func (p *Packer) packable(bucket ais.BucketID, idle time.Duration) (all []volume
 				all = append(all, x)
 			}
 		}
+		if !p.repays(idle) {
+			continue
+		}
+		if open := st.Loans().OpenUncoded(bucket); open > 0 {
+			all = append(all, volume.Packable{Live: open})
+		}
+	}
+	if len(all) > 0 && p.paused(idle) {
+		return nil
 	}
 	return all
+}
+
+func (p *Packer) pooled() bool { return p.opt.Disks.Arrangement().Pooled }
+
+// repays reports whether an automatic run is for the space that it frees on the disks that also take its shards. It
+// then takes the open volumes too. With a pool, runs can be urgent for good, and that would keep all volumes small.
+func (p *Packer) repays(idle time.Duration) bool { return idle < 0 && !p.pooled() }
+
+// paused reports whether an automatic run would take space instead of freeing it, because the copies that it replaces
+// stay for a backup or in a snapshot. An urgent run does not yield to a backup.
+func (p *Packer) paused(idle time.Duration) bool {
+	return slices.ContainsFunc(p.opt.Disks.Stores(), func(st *volume.Store) bool {
+		return idle >= 0 && st.Loans().KeepsHalf() || !p.pooled() && st.Space().Withheld()
+	})
+}
+
+// spread returns the volume.PlanOptions.Spread with which an automatic set takes no more than the copies that it
+// replaces. An eighth is left for the ends of its files. For example, 6+2 replaces three copies: its shards may take 3
+// times the bytes of the records, its data shards 2.25 times, and their bodies 1.97 times.
+func (p *Packer) spread(r *Request) float64 {
+	if r.All || p.pooled() {
+		return 0
+	}
+	data, parity, _ := r.Set.Shape()
+	equal := float64((parity+1)*data) / float64(data+parity)
+	return max(1, equal*7/8)
 }
 
 // Plan plans a set of what is cold in a bucket, of slots whose home this target is.
@@ -150,6 +186,10 @@ func (p *Packer) Plan(ctx context.Context, r Request) (*Plan, error) {
 		}
 	}
 	for waited := time.Duration(0); ; {
+		if !r.All && p.paused(r.Idle) {
+			w.partial = true
+			break
+		}
 		if plan, err := p.planNext(ctx, w, &r, m, data); plan != nil || err != nil {
 			return plan, err
 		}
@@ -169,12 +209,15 @@ func (p *Packer) Plan(ctx context.Context, r Request) (*Plan, error) {
 	return &Plan{}, nil
 }
 
-// planNext plans a set of what a run has still to look at; nil if that is too little.
+// planNext plans a set of what a run has still to look at; nil if that is too little. What one disk has left goes into
+// a set with the records of the next.
 func (p *Packer) planNext(ctx context.Context, w *walk, r *Request, m *cmap.Map, data int) (*Plan, error) {
+	plan, spread := new(volume.Plan), p.spread(r)
 	for mount, st := range volume.FullestFirst(p.opt.Disks.Serving()) {
 		missed := &missedPacks{p: p, m: m, on: st, by: map[ais.NodeID][]replica.Record{}}
 		homed := &homeSlots{p: p, m: m, on: mount, copies: p.opt.Buckets.Copies(r.Bucket)}
-		plan, looked, err := st.Plan(ctx, volume.PlanOptions{Set: r.Set, Bucket: r.Bucket, Body: r.Size / int64(data), Idle: r.Idle, All: r.All || r.Idle < 0,
+		looked, err := plan.Gather(ctx, st, volume.PlanOptions{Set: r.Set, Bucket: r.Bucket, Body: r.Size / int64(data), Spread: spread,
+			Idle: r.Idle, All: r.All || r.Idle < 0,
 			Want:  func(slot ais.Slot) bool { return homed.has(slot) && (r.Below == 0 || int(slot) < r.Below) },
 			From:  p.table.Next(w, mount.Path.ID),
 			Other: func(slot ais.Slot, reference []byte) { missed.note(ctx, slot, reference) },
@@ -183,18 +226,34 @@ func (p *Packer) planNext(ctx context.Context, w *walk, r *Request, m *cmap.Map,
 			return nil, err
 		}
 		missed.askAll(ctx)
-		p.table.Passed(w, mount.Path.ID, looked)
-		if plan == nil {
-			continue
-		} else if !r.All && plan.Bytes() < int64(data)*packLeast {
-			plan.Close()
+		p.table.Passed(w, mount.Path.ID, looked, plan.Next())
+		if !plan.Full() {
 			continue
 		}
-		p.table.Planned(w, mount.Path.ID, plan)
-		p.table.Add(plan)
-		return &Plan{Size: plan.Size(), Records: plan.Records(), Bytes: plan.Bytes()}, nil
+		if planned := p.finish(w, r, plan, spread); planned != nil {
+			return planned, nil
+		}
+		plan = new(volume.Plan)
 	}
-	return nil, nil
+	if !r.All && p.repays(r.Idle) { // padding stays for good, and the next run soon takes what is left out
+		spread = min(spread, volume.EvenSpread)
+	}
+	return p.finish(w, r, plan, spread), nil
+}
+
+// finish keeps a gathered plan. It closes one that is not worth a set, and returns nil.
+func (p *Packer) finish(w *walk, r *Request, plan *volume.Plan, spread float64) *Plan {
+	if !plan.Finish(spread) {
+		return nil
+	}
+	data, _, _ := r.Set.Shape()
+	if !r.All && plan.Bytes() < int64(data)*packLeast {
+		plan.Close()
+		return nil
+	}
+	p.table.Planned(w, plan)
+	p.table.Add(plan)
+	return &Plan{Size: plan.Size(), Records: plan.Records(), Bytes: plan.Bytes()}
 }
 
 func (p *Packer) vacuuming(bucket ais.BucketID) bool {
@@ -208,6 +267,11 @@ func (p *Packer) extendWalk(ctx context.Context, w *walk, r *Request, moved bool
 	err = cmp.Or(flow.Map(len(stores), len(stores), func(i int) error { return stores[i].ListUncoded(ctx, r.Bucket) })...)
 	if err != nil {
 		return false, err
+	}
+	if !r.All && p.repays(r.Idle) {
+		sealing, cancel := context.WithTimeout(ctx, urgentPatience)
+		flow.All(len(stores), stores, func(_ int, st *volume.Store) { _ = st.SealOpen(sealing, false) }) // the next run takes the rest
+		cancel()
 	}
 	for mount, st := range p.opt.Disks.Serving() {
 		if r.All {

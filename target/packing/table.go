@@ -177,25 +177,25 @@ func (p *table) Ended(w *walk, m ais.MapVersion) {
 	w.volumes = map[volumeOn]bool{}
 }
 
-// Planned notes a plan of a run, and so where the next one begins on its mountpath.
-func (p *table) Planned(w *walk, on ais.MountpathID, x *volume.Plan) {
+// Planned notes a plan of a run.
+func (p *table) Planned(w *walk, x *volume.Plan) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	w.next[on] = x.Next()
 	w.set = x.Set()
 }
 
-// Next returns what Planned has noted.
+// Next returns what Passed has noted.
 func (p *table) Next(w *walk, on ais.MountpathID) volume.Position {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return w.next[on]
 }
 
-// Passed notes which volumes a run has behind it.
-func (p *table) Passed(w *walk, on ais.MountpathID, volumes []ais.VolumeID) {
+// Passed notes which volumes a run has behind it, and where its next plan begins on their mountpath.
+func (p *table) Passed(w *walk, on ais.MountpathID, volumes []ais.VolumeID, next volume.Position) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	w.next[on] = next
 	for _, v := range volumes {
 		w.volumes[volumeOn{on, v}] = true
 	}

@@ -128,9 +128,11 @@ func (r *rig) pack(home *testTarget) {
 		r.objects[name] = data
 	}
 	r.must(home.store.SealOpen(ctx, false))
-	plan, looked, err := home.store.Plan(ctx, volume.PlanOptions{Set: r.NewSet(2, 1), Bucket: r.bucket.ID, Body: 1 << 30, All: true,
+	plan := new(volume.Plan)
+	looked, err := plan.Gather(ctx, home.store, volume.PlanOptions{Set: r.NewSet(2, 1), Bucket: r.bucket.ID, Body: 1 << 30, All: true,
 		Want: func(ais.Slot) bool { return true }, Skip: func(v ais.VolumeID) bool { return slices.Contains(home.packed, v) }})
 	r.must(err)
+	plan.Finish(0)
 	defer plan.Close()
 	home.packed = append(home.packed, looked...)
 	r.must(r.store(plan.Set(), plan.Size(), plan.ReadAt))
