@@ -73,6 +73,8 @@ type payload struct {
 	staged *volume.Staged
 	relay  *relay
 	named  bool
+
+	replicated int64 // at most so many bytes are in extents on a disk
 }
 
 // taken says that an entry names the payload.
@@ -145,6 +147,7 @@ func (t *Target) read(ctx context.Context, o *operation, body io.Reader, size in
 		gate.next = ais.ExtentMax // the request has waited for the first
 	}
 	got, err := p.staged.Receive(ctx, gate)
+	p.replicated = max(0, got-int64(p.staged.Coded())*ais.ExtentMax) + ais.ExtentMax // another copy may have one more
 	if err == nil && size >= 0 && got < size {
 		err = io.ErrUnexpectedEOF
 	}

@@ -94,16 +94,18 @@ func (t *Target) latch(ctx context.Context, o *operation) (*volume.Tx, error) {
 }
 
 // Put stores an object.
-func (t *Target) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error) {
+func (t *Target) Put(ctx context.Context, r *ais.PutRequest) (_ *ais.Object, err error) {
 	if err := ais.CheckName(r.Name); err != nil {
 		return nil, err
 	}
 	if r.Size > ais.ObjectMax {
 		return nil, ais.NounErrorf(ais.Invalid, ais.NounSize, "object of %d bytes: at most %d", r.Size, int64(ais.ObjectMax))
 	}
-	if err := t.opt.AwaitRoom(ctx, r.Bucket, r.Size); err != nil {
+	if err := t.opt.admitBody(ctx, r.Bucket, r.Size); err != nil {
 		return nil, err
 	}
+	var p payload
+	defer func() { err = t.opt.explain(ctx, r.Bucket, &p, err) }()
 	if err := t.beginUpload(ctx, r.Bucket.ID); err != nil {
 		return nil, err
 	}
@@ -122,7 +124,7 @@ func (t *Target) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error
 		}
 	}
 	o.unencrypted = r.Unencrypted
-	p, err := t.read(ctx, o, r.Body, r.Size, false)
+	p, err = t.read(ctx, o, r.Body, r.Size, false)
 	if err != nil {
 		return nil, err
 	}

@@ -75,6 +75,8 @@ type Options struct {
 	Receives func(bucket, name string, size int64) bool
 	// AwaitRoom may delay or refuse a write before its body is read, and with size -1 before a replicated extent.
 	AwaitRoom func(ctx context.Context, bucket *ais.Bucket, size int64) error
+	// Admission holds new writes while space is returning to a nearly full disk. May be nil.
+	Admission Admission
 	// Vacant reports whether nothing but what the stores keep lies on a mountpath that is to go.
 	Vacant   func(ais.MountpathID) bool
 	WentBack func(*mountpath.Path) bool // reports whether a mountpath returns in an earlier state than it left
@@ -115,7 +117,7 @@ type Options struct {
 }
 
 // optionalFields are the fields of Options that may be nil.
-func optionalFields() []string { return []string{"Index", "Memory", "Now", "ShardFolder"} }
+func optionalFields() []string { return []string{"Admission", "Index", "Memory", "Now", "ShardFolder"} }
 
 // validate names the required fields that are nil. It visits all fields, so a new one is required by default.
 func (o *Options) validate() error {

@@ -9,10 +9,14 @@ import (
 )
 
 // CreateUpload opens a multipart upload.
-func (t *Target) CreateUpload(ctx context.Context, b *ais.Bucket, name string, a ais.Attributes) (*ais.Upload, error) {
+func (t *Target) CreateUpload(ctx context.Context, b *ais.Bucket, name string, a ais.Attributes) (_ *ais.Upload, err error) {
 	if err := ais.CheckName(name); err != nil {
 		return nil, err
 	}
+	if err := t.opt.admit(ctx, b, 0); err != nil {
+		return nil, err
+	}
+	defer func() { err = t.opt.explain(ctx, b, &payload{}, err) }()
 	if err := t.enter(b.ID); err != nil {
 		return nil, err
 	}
@@ -38,7 +42,7 @@ func (t *Target) CreateUpload(ctx context.Context, b *ais.Bucket, name string, a
 }
 
 // PutPart stores one part of an open upload.
-func (t *Target) PutPart(ctx context.Context, r *ais.PartRequest) (ais.PartInfo, error) {
+func (t *Target) PutPart(ctx context.Context, r *ais.PartRequest) (_ ais.PartInfo, err error) {
 	var none ais.PartInfo
 	if r.Number < 1 || r.Number > ais.PartsMax {
 		return none, ais.NounErrorf(ais.Invalid, ais.NounPart, "part number %d: want 1 to %d", r.Number, ais.PartsMax)
@@ -46,9 +50,11 @@ func (t *Target) PutPart(ctx context.Context, r *ais.PartRequest) (ais.PartInfo,
 	if r.Size > ais.PartMax {
 		return none, ais.NounErrorf(ais.Invalid, ais.NounSize, "part of %d bytes: at most %d", r.Size, int64(ais.PartMax))
 	}
-	if err := t.opt.AwaitRoom(ctx, r.Bucket, r.Size); err != nil {
+	if err := t.opt.admitBody(ctx, r.Bucket, r.Size); err != nil {
 		return none, err
 	}
+	var p payload
+	defer func() { err = t.opt.explain(ctx, r.Bucket, &p, err) }()
 	if err := t.beginUpload(ctx, r.Bucket.ID); err != nil {
 		return none, err
 	}
@@ -76,7 +82,7 @@ func (t *Target) PutPart(ctx context.Context, r *ais.PartRequest) (ais.PartInfo,
 	}
 	o.begin = r.Begin
 	o.unencrypted = r.Unencrypted
-	p, err := t.read(ctx, o, r.Body, r.Size, true)
+	p, err = t.read(ctx, o, r.Body, r.Size, true)
 	if err != nil {
 		return none, err
 	}

@@ -17,6 +17,9 @@ const RestAfter = 10 * time.Minute
 // urgentRest replaces RestAfter for urgent work that has failed. Its cause may be mended at any time.
 const urgentRest = 15 * time.Second
 
+// urgentGap replaces the window of a kind for urgent work. It bounds the jobs that outdated candidates start.
+const urgentGap = 300 * time.Millisecond
+
 // automaticGap is the least time between two automatic jobs of a partitioned kind. It bounds their Raft entries by
 // time, whatever the amount of work.
 const automaticGap = 3 * time.Second
@@ -162,6 +165,8 @@ func workOf(v *control.View, wall int64) map[work]workState {
 			state.rests = max(state.rests, x.Ended+rest.Milliseconds())
 			if x.State == control.XactionFailed {
 				rest = min(rest, urgentRest)
+			} else if x.State == control.XactionCompleted && !shared {
+				rest = min(rest, urgentGap)
 			}
 			state.urgentRests = max(state.urgentRests, x.Ended+rest.Milliseconds())
 		}

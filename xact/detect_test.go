@@ -178,3 +178,17 @@ func TestAJobThatEndedUnderAWrongClockHasNoDuplicates(t *testing.T) {
 		}
 	}
 }
+
+func TestUrgentWorkDoesNotWaitForTheWindowOfItsKind(t *testing.T) {
+	r := newRig(t, 1)
+	one, _ := r.state.View().Bucket("one")
+	r.beats[1].Kinds = []string{EC}
+	r.beats[1].Candidates = []Candidate{{Kind: EC, Scope: control.XactionScope{Bucket: one.ID}, Parameters: map[string]string{job.ParameterUrgent: "true"}}}
+	r.tell()
+	r.report(r.state.View().Xactions()[0].ID, Done, "", "")
+	r.pass(time.Second)
+	jobs := r.state.View().Xactions()
+	if len(jobs) != 2 || jobs[1].State.Finished() {
+		t.Errorf("got %d jobs, the last %s; want a second one under way", len(jobs), jobs[len(jobs)-1].State)
+	}
+}

@@ -77,6 +77,7 @@ type Parts struct {
 	Usage     func(ctx context.Context, buckets []*ais.Bucket) ([]ais.BucketUsage, error)
 	Coded     func(ais.BucketID) (map[ais.SetID]int64, error)
 	Pressed   func() bool // see ec.Needs
+	Overdrawn func() bool // likewise
 	// LongestIdle is that of ec.Needs. May be nil.
 	LongestIdle func(bucket ais.BucketID, idle time.Duration) time.Duration
 	// Rollback is all that its kind needs.
@@ -107,7 +108,7 @@ func Bind(p Parts) []job.Kind {
 		device.NewClone(devices),
 		device.NewRemove(devices),
 		device.NewTrim(devices),
-		ec.New(ec.Needs{Convert: converts, Volumes: p.Target, Pressed: p.Pressed, LongestIdle: p.LongestIdle}),
+		ec.New(ec.Needs{Convert: converts, Volumes: p.Target, Pressed: p.Pressed, Overdrawn: p.Overdrawn, LongestIdle: p.LongestIdle}),
 		cached.NewEvict(caches),
 		expire.New(expire.Needs{Store: p.Local, Metadata: p.Local, Destination: replicate.Needs{Remote: p.Remote}, Time: p.Time}),
 		expire.NewUndo(expire.UndoNeeds{Usage: p.Usage, NewID: p.NewID, Time: p.Time}),

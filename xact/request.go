@@ -200,7 +200,8 @@ func duplicateOf(k *job.Kind, x *control.Xaction, register []*control.Xaction) *
 			return other
 		}
 		recent := time.UnixMilli(x.Created).Sub(time.UnixMilli(other.Ended)).Abs() <= k.Window // either clock may have been wrong
-		if other.State == control.XactionCompleted && x.Key == "" && k.Window > 0 && recent {
+		urgent := x.Parameters[job.ParameterUrgent] != ""                                      // its work has come up since
+		if other.State == control.XactionCompleted && x.Key == "" && k.Window > 0 && recent && !urgent {
 			return other
 		}
 	}

@@ -82,6 +82,13 @@ func (s *Service) Env() *job.Env { return s.env }
 // Routes returns the calls that other nodes make for jobs.
 func (s *Service) Routes() []rpc.Route { return s.routes }
 
+// Announce has the primary told at once of the work that this node has found.
+func (s *Service) Announce() {
+	if s.runner != nil {
+		s.runner.Announce()
+	}
+}
+
 // Run does this node's jobs until ctx ends.
 func (s *Service) Run(ctx context.Context) error {
 	if s.runner == nil {

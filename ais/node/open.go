@@ -220,6 +220,7 @@ func (n *node) openObjects(g *group) (err error) {
 		g.start("crowded disks", leavePhase, func(ctx context.Context) error { return n.disks.RelieveCrowdedDisks(ctx, t) })
 		g.start("slow disks", leavePhase, func(ctx context.Context) error { return n.disks.RelieveSlowDisks(ctx, t) })
 		g.start("mountpaths of coded sets", leavePhase, func(ctx context.Context) error { return n.shards.Follow(ctx, t) })
+		g.start("lent space", leavePhase, func(ctx context.Context) error { return n.shards.Admission.Run(ctx, t) })
 		g.start("coded sets", leavePhase, n.shards.Sets.Run)
 		g.start("target status", controlPhase, n.standing.FollowTarget)
 		g.start("buckets of the target", controlPhase, n.standing.FollowBuckets)

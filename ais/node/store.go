@@ -60,6 +60,7 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 		Budget:           n.shards.Budget,
 		Resilvering:      n.dispatch.Resilvering,
 		AwaitRoom:        n.shards.AwaitRoom,
+		Admission:        &n.shards.Admission,
 		Vacant:           n.shards.Sets.Empty,
 		Overclaims:       n.standing.Restores.Overclaims,
 		OverclaimsTo:     n.standing.Restores.OverclaimsTo,

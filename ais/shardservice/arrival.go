@@ -39,6 +39,10 @@ func (s *Service) Coding(bucket ais.BucketID, size int64) *volume.Coding {
 			return s.State.Lease() == nil && s.since() == since && arrivalPolicy(s.State.View(), bucket) == policy
 		},
 		Open: func(ctx context.Context, bytes int64) (volume.Stripe, error) {
+			// No extent is in a volume yet, so a wait keeps none from being sealed and coded.
+			if err := s.Admission.await(ctx, bucket, bytes/int64(policy.Data)); err != nil {
+				return nil, err
+			}
 			w, err := s.openStripe(ctx, policy, bytes, size)
 			if err != nil {
 				s.Log.Debug("an upload is replicated, and erasure-coded later", "bucket", bucket, "err", err)

@@ -50,7 +50,7 @@ func (p mainPool) fillsWith(bytes int64) bool { return p.usable > 0 && p.room-by
 // short reports whether a disk is in its last quarter, which objects that wait for coding leave to other data.
 func (p mainPool) short() bool { return p.room < p.usable/4 }
 
-// admission is what happens to a write that will be erasure-coded later.
+// admission is what happens to a write while space is short.
 type admission uint8
 
 const (

@@ -20,6 +20,7 @@ const presenceTimeout = 30 * time.Second
 func (s *Service) Serve(m *transport.Mux) {
 	s.Sets.Serve(m, s.State.CheckMember)
 	nodenet.Serve(m, s.State.CheckMember, presenceCall.Handle(func(_ context.Context, _ ais.NodeID, q question) (answers, error) { return s.answer(q) }))
+	nodenet.Serve(m, s.State.CheckMember, noticeCall.Handle(s.Admission.serveNotice))
 }
 
 // ask implements reclaim.Rules.Ask.

@@ -32,10 +32,12 @@ func (s *Service) AwaitRoom(ctx context.Context, bucket *ais.Bucket, size int64)
 	return s.pressure.await(ctx, s.mainPool, s.measureBacklog)
 }
 
-// work is one of the two steps that make room in the main pool.
+// work is one of the two steps that make room.
 type work struct {
 	pending bool
 	done    int64 // bytes; a rise is progress
+
+	unattended bool // no job does it
 }
 
 type backlog struct {
@@ -81,10 +83,19 @@ type pressure struct {
 	coding, vacuum progress
 }
 
-// await returns nil once a write is admitted.
+// await returns nil once a write is admitted to the main pool.
 func (p *pressure) await(ctx context.Context, pool func() mainPool, measure func() backlog) error {
+	return p.wait(ctx, errOutrun, func() admission { return pool().admit(p.outlook(time.Now(), measure)) })
+}
+
+func errOutrun() error {
+	return ais.NounErrorf(ais.Exhausted, ais.NounUpload, "objects arrive faster than they are erasure-coded: try again")
+}
+
+// wait returns nil once decide admits a write, and the error of timedOut after holdMax.
+func (p *pressure) wait(ctx context.Context, timedOut func() error, decide func() admission) error {
 	for waited := time.Duration(0); waited < holdMax; waited += pressurePoll {
-		verdict := pool().admit(p.outlook(time.Now(), measure))
+		verdict := decide()
 		switch {
 		case verdict == admitted, verdict == slowed && waited >= slowMax:
 			return nil
@@ -95,10 +106,10 @@ func (p *pressure) await(ctx context.Context, pool func() mainPool, measure func
 			p.held.Add(1)
 		}
 		if err := flow.Sleep(ctx, pressurePoll); err != nil {
-			return ais.Errorf(ais.Canceled, "waiting for room in the main pool: %w", err)
+			return ais.Errorf(ais.Canceled, "waiting for room: %w", err)
 		}
 	}
-	return ais.NounErrorf(ais.Exhausted, ais.NounUpload, "objects arrive faster than they are erasure-coded: try again")
+	return timedOut()
 }
 
 // outlook calls measure at most once in pressurePoll.
@@ -130,5 +141,9 @@ func (p *progress) advances(now time.Time, w work) bool {
 		p.since = now
 	}
 	p.last = w
-	return w.pending && now.Sub(p.since) < reliefPatience
+	patience := reliefPatience
+	if w.unattended {
+		patience = startPatience
+	}
+	return w.pending && now.Sub(p.since) < patience
 }

@@ -18,14 +18,14 @@ func TestWritesWaitOnlyForWorkThatAdvances(t *testing.T) {
 		want bool
 	}{
 		{"other data fills the pool", 0, backlog{}, false},
-		{"a volume is to be coded", time.Hour, backlog{coding: work{true, 0}}, true},
-		{"the job is starting", reliefPatience / 2, backlog{coding: work{true, 0}}, true},
-		{"a set is stored", reliefPatience / 2, backlog{coding: work{true, 10}}, true},
-		{"the capacity pool is full", reliefPatience, backlog{coding: work{true, 10}}, false},
-		{"an object is deleted", time.Second, backlog{coding: work{true, 9}}, false},
-		{"a volume is to be vacuumed", time.Second, backlog{coding: work{true, 9}, vacuum: work{true, 0}}, true},
-		{"the vacuum has ended", time.Second, backlog{coding: work{true, 9}, vacuum: work{false, 5}}, false},
-		{"coding goes on", time.Second, backlog{coding: work{true, 20}, vacuum: work{false, 5}}, true},
+		{"a volume is to be coded", time.Hour, backlog{coding: work{pending: true}}, true},
+		{"the job is starting", reliefPatience / 2, backlog{coding: work{pending: true}}, true},
+		{"a set is stored", reliefPatience / 2, backlog{coding: work{pending: true, done: 10}}, true},
+		{"the capacity pool is full", reliefPatience, backlog{coding: work{pending: true, done: 10}}, false},
+		{"an object is deleted", time.Second, backlog{coding: work{pending: true, done: 9}}, false},
+		{"a volume is to be vacuumed", time.Second, backlog{coding: work{pending: true, done: 9}, vacuum: work{pending: true}}, true},
+		{"the vacuum has ended", time.Second, backlog{coding: work{pending: true, done: 9}, vacuum: work{done: 5}}, false},
+		{"coding goes on", time.Second, backlog{coding: work{pending: true, done: 20}, vacuum: work{done: 5}}, true},
 	} {
 		now = now.Add(step.after)
 		if got := p.outlook(now, func() backlog { return step.backlog }).relief; got != step.want {

@@ -48,3 +48,6 @@ const DeclinedCompression = 17
 
 // AutoPolicy lets buckets have the policy auto, for which the control state records the disks of all targets.
 const AutoPolicy = 17
+
+// SpaceNotices lets a target tell the others that space is returning to a nearly full disk, so that their writes wait too.
+const SpaceNotices = 17

@@ -274,6 +274,7 @@ var codeOf = map[kindNoun]code{
 	{ais.Precondition, ais.NounArchived}: codeInvalidObjectState,
 	{ais.StaleMap, ""}:                   codeServiceUnavailable,
 	{ais.Unavailable, ""}:                codeServiceUnavailable,
+	{ais.Unavailable, ais.NounUpload}:    codeSlowDown,
 	{ais.Corrupt, ""}:                    codeInternalError,
 	{ais.Exhausted, ""}:                  codeInsufficientStorage,
 	{ais.Exhausted, ais.NounQuota}:       codeQuotaExceeded,

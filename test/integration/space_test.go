@@ -57,8 +57,8 @@ func TestFullDisk(t *testing.T) {
 		r, err := c.do(t.Context(), call{method: "PUT", path: "/full/" + v.key, stream: v.reader(), size: v.size})
 		if err == nil && r.status == http.StatusOK {
 			kept = append(kept, v)
-		} else if err != nil || r.status != http.StatusInsufficientStorage {
-			t.Fatalf("PUT: got %v, error %v, want 200 or 507", r, err)
+		} else if err != nil || r.status != http.StatusInsufficientStorage && r.status != http.StatusServiceUnavailable {
+			t.Fatalf("PUT: got %v, error %v, want 200, 507, or 503 while space is returning", r, err)
 		}
 		if again := totalSize(kept) - (stored - gone); again < gone/2 {
 			return fmt.Errorf("deleted %d MiB, written again %d MiB, last reply %v", gone>>20, again>>20, r)

@@ -20,8 +20,10 @@ const Name = "ec"
 type Needs struct {
 	Convert convert.Needs
 	Volumes Volumes
-	// Pressed reports whether this target needs the space of its replicas too soon to wait for ec.idle. May be nil.
+	// Pressed reports whether this target's main pool fills too soon to wait for ec.idle, or for a node. May be nil.
 	Pressed func() bool
+	// Overdrawn reports whether the replicas that wait for coding take more of a disk than is otherwise free. May be nil.
+	Overdrawn func() bool
 	// LongestIdle returns for how long the oldest volume that Volumes.Packable counts has been idle. May be nil.
 	LongestIdle func(bucket ais.BucketID, idle time.Duration) time.Duration
 }
@@ -44,6 +46,12 @@ func New(n Needs) job.Kind {
 
 // parameterCold marks an automatic job, which takes only the volumes that have been idle for ec.idle.
 const parameterCold = "cold"
+
+// parameterOverdrawn marks an urgent job that is not for a main pool. It makes no interim sets while a node or disk is away.
+const parameterOverdrawn = "overdrawn"
+
+// SavesSpace reports whether the sets of a policy are smaller than the replicas that they replace.
+func SavesSpace(p ais.Policy) bool { return p.Data > 1 }
 
 // candidatesMax bounds the buckets in one heartbeat. The others follow when those are done.
 const candidatesMax = 16
@@ -76,8 +84,10 @@ func check(s job.Start) error {
 
 func (n Needs) pressed() bool { return n.Pressed != nil && n.Pressed() }
 
+func (n Needs) overdrawn() bool { return n.Overdrawn != nil && n.Overdrawn() }
+
 // The priority rises by one for each priorityStep that data has waited beyond ec.idle. It stays below that of a target
-// whose main pool is filling, and so below that of every repair.
+// that is short of space, and so below that of every repair.
 const (
 	priorityStep    = 15 * time.Minute
 	pressedPriority = 100
@@ -95,15 +105,8 @@ func (n Needs) priority(bucket ais.BucketID, idle time.Duration) int {
 }
 
 func (n Needs) detect(env *job.Env, now time.Time) (found []job.Candidate) {
-	view, idle := env.State.View(), env.Config().Get(control.ECIdle).Duration()
-	parameters := map[string]string{parameterCold: "true"}
-	kind := "idle full volumes"
-	pressed := n.pressed()
-	if pressed {
-		idle = pack.AllClosed
-		parameters[job.ParameterUrgent] = "true" // the job then takes every closed volume, on all homes
-		kind = "the main pool is filling; closed volumes"
-	}
+	view := env.State.View()
+	pressed, overdrawn := n.pressed(), n.overdrawn()
 	interim := pressed && n.Convert.Coder.MakesInterimSets()
 	usable := map[ais.Policy]bool{}
 	for _, b := range env.CodedBuckets(view) {
@@ -116,6 +119,18 @@ func (n Needs) detect(env *job.Env, now time.Time) (found []job.Candidate) {
 		}
 		if !usable[policy] {
 			continue
+		}
+		idle, kind := env.Config().Get(control.ECIdle).Duration(), "idle full volumes"
+		parameters := map[string]string{parameterCold: "true"}
+		switch {
+		case pressed:
+			idle, kind = pack.AllClosed, "the main pool is filling; closed volumes"
+		case overdrawn && SavesSpace(policy):
+			idle, kind = pack.AllClosed, "copies take more of a disk than is free; volumes"
+			parameters[parameterOverdrawn] = "true"
+		}
+		if idle == pack.AllClosed {
+			parameters[job.ParameterUrgent] = "true" // the job then takes every closed volume, on all homes
 		}
 		if volumes, bytes := n.Volumes.Packable(b.ID, idle); volumes > 0 {
 			found = append(found, job.Candidate{Kind: Name, Scope: control.XactionScope{Bucket: b.ID}, Parameters: parameters,
@@ -156,7 +171,7 @@ func (n Needs) encode(ctx context.Context, env *job.Env, t *job.Task, bucket ais
 	if err := n.Convert.Apply(ctx, env, t, bucket); err != nil {
 		return err
 	}
-	return pack.Pass{Coder: n.Convert.Coder, Bucket: bucket, Cold: isCold(t), Early: n.isEarly(t), Optional: isCold(t)}.Run(ctx, env, t)
+	return pack.Pass{Coder: n.Convert.Coder, Bucket: bucket, Cold: isCold(t), Early: n.isEarly(t), ForPool: n.isForPool(t), Optional: isCold(t)}.Run(ctx, env, t)
 }
 
 func isCold(t *job.Task) bool { return t.Job.Parameters[parameterCold] != "" }
@@ -164,4 +179,8 @@ func isCold(t *job.Task) bool { return t.Job.Parameters[parameterCold] != "" }
 // isEarly also asks this node, because no urgent job starts beside a running one.
 func (n Needs) isEarly(t *job.Task) bool {
 	return t.Job.Parameters[job.ParameterUrgent] != "" || n.pressed()
+}
+
+func (n Needs) isForPool(t *job.Task) bool {
+	return t.Job.Parameters[job.ParameterUrgent] != "" && t.Job.Parameters[parameterOverdrawn] == "" || n.pressed()
 }

@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -118,5 +119,29 @@ func TestPriorityGrowsWithTheWait(t *testing.T) {
 	}
 	if got := priority(0, true); got != 100 || got >= rebuild.Priority-ais.ShardsMax {
 		t.Errorf("a filling main pool has the priority %d, want 100, which is below that of a rebuild", got)
+	}
+}
+
+func TestOnlyAMainPoolHasInterimSetsMade(t *testing.T) {
+	for _, pool := range []bool{false, true} {
+		r, s, _, ids := setUp(t, 1)
+		var interim atomic.Bool
+		coder := pack.Coder{Sets: s, Home: s, Interim: func(_ context.Context, data, parity int, _ bool) (ais.SetID, error) {
+			interim.Store(true)
+			return s.NewSet(data, parity), nil
+		}}
+		runner := Needs{Convert: convert.Needs{Coder: coder}, Volumes: s}
+		short := runner
+		short.Pressed = func() bool { return pool }
+		short.Overdrawn = func() bool { return !pool }
+		found := short.detect(r.Env, time.Now())[0]
+		if found.Parameters[job.ParameterUrgent] == "" || found.Priority != pressedPriority {
+			t.Errorf("with a pool: %t: got %+v, want an urgent job", pool, found)
+		}
+		x := jobtest.On(ids[0])
+		x.Parameters = found.Parameters
+		if got := r.Run(New(runner), x, ""); got.Stage != job.Done || interim.Load() != pool {
+			t.Errorf("with a pool: %t: got %+v, and interim sets: %t", pool, got, interim.Load())
+		}
 	}
 }

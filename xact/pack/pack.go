@@ -60,7 +60,8 @@ type Pass struct {
 	Coder
 	Bucket   ais.BucketID
 	Cold     bool   // take only volumes that have been idle for ec.idle
-	Early    bool   // a main pool is filling: take all closed volumes, and wait for no node or disk
+	Early    bool   // space is short: take all closed volumes
+	ForPool  bool   // a main pool is filling: wait for no node or disk
 	Below    int    // if not 0, only slots with lower numbers
 	Round    string // distinguishes the passes of one job
 	Optional bool   // end without an error if too few targets are alive
@@ -168,7 +169,7 @@ func (p Pass) set(ctx context.Context, env *job.Env, t *job.Task, home, encoder 
 
 // newSet returns the id of the next set, or 0 if an optional pass ends because targets are away.
 func (p Pass) newSet(ctx context.Context, view *control.View, policy ais.Policy) (ais.SetID, error) {
-	if p.Early && p.MakesInterimSets() {
+	if p.ForPool && p.MakesInterimSets() {
 		return p.Interim(ctx, policy.Data, policy.Parity, true)
 	}
 	m := view.Map()
@@ -182,7 +183,7 @@ func (p Pass) newSet(ctx context.Context, view *control.View, policy ais.Policy)
 	return set, nil
 }
 
-// MakesInterimSets reports whether an early pass goes on without the nodes and disks that are missing.
+// MakesInterimSets reports whether a pass for a main pool goes on without the nodes and disks that are missing.
 func (c Coder) MakesInterimSets() bool { return c.Interim != nil }
 
 // check refuses a set that cannot have its usual form now.

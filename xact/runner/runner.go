@@ -270,6 +270,9 @@ func (r *Runner) Reports() (all []xact.Report) {
 	return all
 }
 
+// Announce has the next beat sent at once.
+func (r *Runner) Announce() { flow.Wake(r.due) }
+
 // tell brings beats to the primary, whoever that is.
 func (r *Runner) tell(ctx context.Context) {
 	tick := time.NewTicker(xact.BeatEvery)
