@@ -20,6 +20,7 @@ const (
 	ReadWrite Flag = 1 // the file must exist
 	Create    Flag = 2 // make the file with mode 0600, for reading and writing; it must not exist
 	Direct    Flag = 4 // past the page cache (O_DIRECT) if the filesystem has it: see File.Direct
+	Appends   Flag = 8 // the file grows by small calls of WriteVec, each of which is synced: see appendFile
 )
 
 func (f Flag) writes() bool { return f&(ReadWrite|Create) != 0 }

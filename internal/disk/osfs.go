@@ -41,7 +41,11 @@ func (osFS) OpenFile(name string, flags Flag) (File, error) {
 			return nil, &fs.PathError{Op: "open", Path: name, Err: errors.Join(err, unix.Close(fd))}
 		}
 	}
-	return &osFile{fd: fd, name: name, direct: direct}, nil
+	f := &osFile{fd: fd, name: name, direct: direct}
+	if flags&Appends != 0 && isBtrfs(fd) {
+		return appendFile{f}, nil
+	}
+	return f, nil
 }
 
 func openRetry(name string, mode int) (int, error) {

@@ -343,6 +343,8 @@ func (s *Store) createFile(class format.Class, direct bool) (*file, error) {
 	flags := disk.Create
 	if direct {
 		flags |= disk.Direct
+	} else if class == format.ClassSmall {
+		flags |= disk.Appends
 	}
 	return s.createFileWith(class, direct, func(name string) (disk.File, error) { return s.opt.FS.OpenFile(name, flags) })
 }
