@@ -56,7 +56,7 @@ func isWide(x *control.Xaction) bool { return x.Scope.Target == 0 && !job.Automa
 // wide ones among them by kind.
 func (s *Scheduler) ready(now ais.Instant, v *control.View) (ready []*control.Xaction, busy map[lane]int, wide map[string]int) {
 	busy, wide = map[lane]int{}, map[string]int{}
-	user, writer := map[ais.BucketID]string{}, map[ais.BucketID]string{} // the first exclusive job that uses, or writes to, a bucket
+	turns := newBucketTurns()
 	first := map[work]string{}
 	for _, x := range v.Xactions() {
 		k, ok := Lookup(x.Kind)
@@ -65,15 +65,7 @@ func (s *Scheduler) ready(now ais.Instant, v *control.View) (ready []*control.Xa
 		}
 		blocker := ""
 		if k.Exclusive {
-			to := writes(x)
-			blocker = user[to]
-			for _, b := range buckets(x) {
-				blocker = cmp.Or(blocker, writer[b])
-			}
-			for _, b := range buckets(x) {
-				user[b] = cmp.Or(user[b], x.ID)
-			}
-			writer[to] = cmp.Or(writer[to], x.ID)
+			blocker = turns.enter(k, x)
 		}
 		if w := (work{x.Kind, x.Scope}); k.Continuous {
 			blocker, first[w] = cmp.Or(blocker, first[w]), cmp.Or(first[w], x.ID)

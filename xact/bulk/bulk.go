@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/xact/cutoff"
 	"github.com/ais/ais/xact/job"
@@ -47,7 +48,8 @@ func New(starter Starter) job.Kind {
 		Name: Name, Says: "Delete, copy or rename the objects below a prefix, with the permissions of the starter",
 		Way: job.Leased, Scope: job.OfBucket, Exclusive: true,
 		Tries: 10, Step: time.Minute, Batch: 1, Memory: 32 << 20, Kept: 200,
-		Work: job.Patient(work),
+		Work:        job.Patient(work),
+		OnlyDeletes: func(x *control.Xaction) bool { return x.Parameters[parameterAction] == Delete },
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/xact/cutoff"
 	"github.com/ais/ais/xact/job"
 )
@@ -20,7 +21,8 @@ var Kind = job.Kind{
 	Parameters: []job.Parameter{{Name: job.ParameterPrefix, Says: "the key prefix; an empty one selects all", Required: true, Empty: true}},
 	Exclusive:  true, Authorized: true, Window: 10 * time.Second,
 	Tries: 10, Step: 30 * time.Second, Batch: 1, Memory: 16 << 20,
-	Work: work,
+	Work:        work,
+	OnlyDeletes: func(*control.Xaction) bool { return true },
 }
 
 func work(ctx context.Context, env *job.Env, t *job.Task) error {

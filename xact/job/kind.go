@@ -86,6 +86,9 @@ type Kind struct {
 	BucketOptional bool
 	// Exclusive makes a job wait while an earlier exclusive job writes to one of its buckets, or uses the one it writes to.
 	Exclusive bool
+	// OnlyDeletes reports whether an exclusive job does nothing but delete what existed below its prefix at its request.
+	// Such a job passes those that wait for space, unless they have yet to copy its keys. Nil is never.
+	OnlyDeletes func(*control.Xaction) bool
 	// Continuous says that the jobs of a bucket continue each other's work. They run one at a time, and a failure does not
 	// suspend automatic ones, because the kind paces its own retries.
 	Continuous bool
