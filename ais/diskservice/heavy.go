@@ -11,7 +11,7 @@ import (
 
 // An object and all its parts are in one slot, so a few large objects can fill a filesystem while the others are empty.
 // Moving such a heavy slot would only fill another one. It stays, and counts like the data of another program: the
-// filesystem gives up its other slots.
+// filesystem gives up its other slots. That evens out the filesystems, so a slot stays heavy until it has itself shrunk.
 
 const (
 	// A slot is heavy if it has more than 1/heavyPart of its filesystem, and heavyTimes as much as the node's average slot.
@@ -21,7 +21,7 @@ const (
 	heavyLead = 0.25
 )
 
-// heavySlots is the last measurement of each filesystem that is much fuller than another.
+// heavySlots is the last measurement of each filesystem that is much fuller than another, or has heavy slots.
 type heavySlots map[string]heavyLoad
 
 type heavyLoad struct {
@@ -40,17 +40,18 @@ func (h heavySlots) setApart(all map[string]slotSpace, measure func(filesystem s
 		emptiest = min(emptiest, f.live/f.usable)
 	}
 	for id, f := range all {
-		if f.foreign || f.live/f.usable < emptiest+heavyLead {
+		load, known := h[id]
+		leads := f.live/f.usable >= emptiest+heavyLead
+		if f.foreign || !leads && len(load.slots) == 0 {
 			delete(h, id)
 			continue
 		}
-		load, known := h[id]
 		if !known || math.Abs(f.live-load.live) > f.usable/heavyPart {
 			bytes, err := measure(id)
 			if err != nil {
 				return nil, err
 			}
-			load = weighSlots(bytes, max(f.usable/heavyPart, heavyTimes*total.live/ais.Slots))
+			load = weighSlots(bytes, max(f.usable/heavyPart, heavyTimes*total.live/ais.Slots), load.slots)
 			load.live = f.live
 			h[id] = load
 		}
@@ -67,9 +68,12 @@ func (h heavySlots) setApart(all map[string]slotSpace, measure func(filesystem s
 	return slices.Compact(slots), nil
 }
 
-func weighSlots(bytes map[ais.Slot]int64, heavyAbove float64) (load heavyLoad) {
+// weighSlots keeps the slots that were heavy down to half of the limit. The limit follows the node's data, in which a
+// slot counts twice while it moves.
+func weighSlots(bytes map[ais.Slot]int64, heavyAbove float64, before []ais.Slot) (load heavyLoad) {
 	for _, slot := range slices.Sorted(maps.Keys(bytes)) {
-		if size := float64(bytes[slot]); size > heavyAbove {
+		size := float64(bytes[slot])
+		if size > heavyAbove || size > heavyAbove/2 && slices.Contains(before, slot) {
 			load.bytes += size
 			load.slots = append(load.slots, slot)
 		}

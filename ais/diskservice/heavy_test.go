@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/mountpath"
 )
 
 func TestDiskThatALargeObjectFillsGivesUpItsOtherSlots(t *testing.T) {
@@ -36,5 +37,42 @@ func TestDiskThatALargeObjectFillsGivesUpItsOtherSlots(t *testing.T) {
 				t.Errorf("%s: got the heavy slots %v, the shares %v and %v after %d measurements", name, slots, got, err, measured)
 			}
 		}
+	}
+}
+
+func TestSlotsStayAwayWhileTheLargeObjectExists(t *testing.T) {
+	heavy := heavySlots{}
+	var shares mountpath.Shares
+	for _, step := range []struct {
+		when                string
+		large, small, other int64 // the bytes of slot 7, of the other slots on its disk, and on the other disk
+		crowded             bool
+	}{
+		{"at first", 600, 370, 370, true},
+		{"once the slots have moved", 600, 160, 580, true},
+		{"when nothing changes", 600, 160, 580, true},
+		{"after the delete", 0, 160, 580, false},
+	} {
+		all := map[string]slotSpace{
+			"a": {usable: 1000, reserve: 100, room: 1000, live: float64(step.large + step.small)},
+			"b": {usable: 1000, reserve: 100, room: 1000, live: float64(step.other)},
+		}
+		_, err := heavy.setApart(all, func(filesystem string) (map[ais.Slot]int64, error) {
+			if filesystem != "a" {
+				return nil, nil
+			}
+			return map[ais.Slot]int64{7: step.large}, nil
+		})
+		shares = planShares(all, shares.Percent)
+		if _, crowded := shares.Percent["a"]; err != nil || crowded != step.crowded {
+			t.Errorf("%s: got the shares %v and %v", step.when, shares, err)
+		}
+	}
+}
+
+func TestHeavySlotOutlastsAHigherLimit(t *testing.T) {
+	got := weighSlots(map[ais.Slot]int64{1: 90, 2: 90, 3: 40}, 100, []ais.Slot{1, 3})
+	if !slices.Equal(got.slots, []ais.Slot{1}) {
+		t.Errorf("got the heavy slots %v, want only the first", got.slots)
 	}
 }
