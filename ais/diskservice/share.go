@@ -37,6 +37,7 @@ type share struct {
 	inService int64      // usable bytes of the enabled disks that the capacity allows for; 0 before the first step
 	settled   int64      // the capacity under the last settled map, which the data on the disks reflects; 0 if unknown
 	reduced   bool       // the capacity was lowered for a disk that has not been replaced
+	complete  int64      // the most of inService since the capacity was last not reduced
 	repairing bool       // see space.Account.SetRepairing
 	epoch     ais.Epoch  // the incarnation at the last step. The loss of a disk begins a new one
 	weighed   time.Time
@@ -76,6 +77,7 @@ func (h *share) begin(ctx context.Context, s *Service) {
 	degraded := slices.ContainsFunc(s.Disks.Paths(), func(p *mountpath.Path) bool { return p.State() != mountpath.Enabled })
 	s.Weigher.Begin(ctx) // an estimated size is never announced
 	size := *s.Weigher.size.Load()
+	h.complete = size.Usable
 	degraded = degraded || size.Estimated // a missing disk is still enabled until its loss is recorded
 	m := s.State.Map()
 	h.weighed = time.Now()
@@ -141,13 +143,31 @@ func (h *share) follow(ctx context.Context, s *Service, t *target.Target) {
 		return // the data of that disk stays where it is
 	case clearlyBelow(now, h.inService):
 		h.shrink(ctx, s, t, now, float64(h.inService-now)/float64(max(now, 1))) // a lost disk was about as full as the others
-	case !h.reduced || !clearlyBelow(h.inService, now):
+	case !h.mayReturn(now, displacing(s.Disks)):
 	case s.Disks.Arrangement().Astray().Count() > t.Disks().Resilver().SlotsWaiting:
 		return // until the resilver has given the new disk its slots, a backfill would write them to the old disks
 	default:
 		h.tell(ctx, s, now)
 	}
+	h.observe(now)
+}
+
+// mayReturn reports whether a reduced capacity is to be that of the disks in service, which have so many bytes.
+//
+// That is so when a disk has come. But the capacity can be lowered after that, because data still waits for space on the
+// old disks, and then no further disk comes. So it also returns once the node has all its disks, and their data is in place.
+func (h *share) mayReturn(now int64, displacing bool) bool {
+	diskHasCome := clearlyBelow(h.inService, now)
+	lacksNothing := !clearlyBelow(now, h.complete) && !displacing
+	return h.reduced && (diskHasCome || lacksNothing)
+}
+
+// observe notes the bytes in service to which follow has reacted.
+func (h *share) observe(now int64) {
 	h.inService = now
+	if !h.reduced || now > h.complete {
+		h.complete = now
+	}
 }
 
 // protectClients tells the accounts of a repair. It lasts from a loss of capacity until slots and shards are in place.

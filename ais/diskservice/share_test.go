@@ -68,3 +68,24 @@ func TestShareStaysReducedForAMissingDiskThatIsNotYetLost(t *testing.T) {
 		t.Errorf("no disk would bring the share back: reduced %t, size %+v, and the map has %d MiB", s.share.reduced, size, reducedMiB)
 	}
 }
+
+func TestShareReturnsThatWasLoweredAfterItsDiskHadReturned(t *testing.T) {
+	const oneDisk, twoDisks = 1000, 2000
+	var h share
+	want := func(when string, now int64, displacing, returns bool) {
+		t.Helper()
+		if got := h.mayReturn(now, displacing); got != returns {
+			t.Errorf("%s: the share returns: %t", when, got)
+		}
+		h.reduced = h.reduced && !returns
+		h.observe(now)
+	}
+	want("at the start", twoDisks, false, false)
+	h.reduced = true
+	want("after the loss", oneDisk, true, false)
+	want("after the repair", oneDisk, false, false)
+	want("when the disk returns", twoDisks, true, true)
+	h.reduced = true // the old disk still has no room for what waits
+	want("while data waits", twoDisks, true, false)
+	want("when the data is in place", twoDisks, false, true)
+}
