@@ -31,6 +31,8 @@ type progress struct {
 
 func (p *progress) surveyed(keys int64) { p.walked("surveying", keys) }
 
+func (p *progress) tried(keys int64) { p.walked("compressing on trial", keys) }
+
 func (p *progress) checked(keys int64) { p.walked("checking for changes", keys) }
 
 func (p *progress) walked(step string, keys int64) {

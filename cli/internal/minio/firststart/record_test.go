@@ -32,7 +32,7 @@ func interrupted(t *testing.T, r *record, move bool) Server {
 	r.Drive = survey.State
 	first := s
 	first.Move = move
-	must(t, first.begin(r, survey))
+	must(t, first.begin(r, survey, nil))
 	return s
 }
 

@@ -22,8 +22,12 @@ import (
 // nodeBytes is what an empty node takes, with its control log and its ballast.
 const nodeBytes = 48 << 20
 
-// checkSpace refuses a drive for whose copy, or largest key in a move, the node's filesystem has no room.
-func (s *Server) checkSpace(survey *miniodrive.Survey, move bool) error {
+// recompressor is driveimport.FitsRecompressed for the drive of a takeover.
+type recompressor func(limit int64) (fits bool, _ error)
+
+// checkSpace refuses a drive for whose copy the node's filesystem has no room. A move needs room for the largest key, and
+// for all by which the objects grow.
+func (s *Server) checkSpace(survey *miniodrive.Survey, move bool, recompress recompressor) error {
 	if s.hasOtherDisks() { // the import checks those once the node runs
 		return nil
 	}
@@ -31,29 +35,36 @@ func (s *Server) checkSpace(survey *miniodrive.Survey, move bool) error {
 	if err != nil {
 		return err
 	}
-	var all, largest, growth int64
+	var all, largest, padding, saved int64
 	for _, b := range survey.Buckets {
 		all += driveimport.Footprint(miniodrive.Size{Entries: b.Versions + b.Markers, Bytes: b.Bytes})
 		largest = max(largest, driveimport.Footprint(b.LargestKey))
-		if !s.compresses() {
-			growth += max(b.Saved, 0)
-		}
+		padding += driveimport.Padding(b)
+		saved += max(b.Saved, 0)
 	}
 	spare := room - max(nodeBytes-allocated(s.Config.Dir), 0)
 	available := room + allocated(s.Config.Dir) - nodeBytes
 	const advice = "MinIO's files are unchanged.\nFree some space, or run 'ais server' on another disk and then 'ais import --drive %[1]s'"
 	switch {
-	case all <= available, move && largest+growth <= spare:
+	case all <= available, move && largest+padding+saved <= spare:
 		return nil
-	case move && largest <= spare:
+	case !move:
+		return ais.Errorf(ais.Exhausted, "the copy of MinIO's drive %s needs %d MiB, and its filesystem has %d MiB free beside the reserve. "+advice+
+			".\nOr set AIS_TAKEOVER=move, which deletes each object from the drive once it is copied: you then cannot go back to MinIO", s.Dir, (all+nodeBytes)>>20+1, room>>20)
+	case largest+padding > spare:
+		return ais.Errorf(ais.Exhausted, "moving MinIO's drive %s needs %d MiB for its largest key and for padding, and its filesystem has %d MiB free beside the reserve. "+advice,
+			s.Dir, (largest+padding+nodeBytes)>>20+1, room>>20)
+	case !s.compresses():
 		return ais.Errorf(ais.Exhausted, "the objects on MinIO's drive %s grow by %d MiB without compression, and its filesystem has %d MiB free beside the reserve. "+advice+
-			".\nOr set MINIO_COMPRESSION_ENABLE=on", s.Dir, growth>>20+1, room>>20)
-	case move:
-		return ais.Errorf(ais.Exhausted, "moving MinIO's drive %s needs %d MiB for its largest key, and its filesystem has %d MiB free beside the reserve. "+advice,
-			s.Dir, (largest+nodeBytes)>>20+1, room>>20)
+			".\nOr set MINIO_COMPRESSION_ENABLE=on", s.Dir, (saved+padding)>>20+1, room>>20)
 	}
-	return ais.Errorf(ais.Exhausted, "the copy of MinIO's drive %s needs %d MiB, and its filesystem has %d MiB free beside the reserve. "+advice+
-		".\nOr set AIS_TAKEOVER=move, which deletes each object from the drive once it is copied: you then cannot go back to MinIO", s.Dir, (all+nodeBytes)>>20+1, room>>20)
+	s.Around.Log.Info("compressing MinIO's objects on trial, to find out whether the move fits", "dir", s.Dir)
+	fits, err := recompress(spare - largest - padding)
+	if err != nil || fits {
+		return err
+	}
+	return ais.Errorf(ais.Exhausted, "ais compresses the objects on MinIO's drive %s less than MinIO does, so the move needs up to %d MiB, and its filesystem has %d MiB free beside the reserve. "+advice,
+		s.Dir, (largest+padding+saved+nodeBytes)>>20+1, room>>20)
 }
 
 // compresses reports whether the buckets of the takeover get compression.

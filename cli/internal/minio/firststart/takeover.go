@@ -106,7 +106,10 @@ func (s *Server) takeOver(ctx context.Context, r *record) error {
 	if err != nil {
 		return err
 	}
-	if err := s.begin(r, survey); err != nil {
+	recompress := func(limit int64) (bool, error) {
+		return driveimport.FitsRecompressed(ctx, drive, survey.Buckets, limit, progress.tried)
+	}
+	if err := s.begin(r, survey, recompress); err != nil {
 		return err
 	}
 	if err := s.copy(ctx, r, &driveimport.Import{Drive: drive, Survey: survey, Notes: notes, Progress: progress.copied, Checked: progress.checked}); err != nil {
@@ -132,13 +135,13 @@ func (s *Server) takeOver(ctx context.Context, r *record) error {
 func (s *Server) moves(r *record) bool { return s.Move || r.Stage == moving || miniodrive.Moved(s.Dir) }
 
 // begin checks that the takeover can go on, and records it. That precedes the first start of the node, and so the first deletion.
-func (s *Server) begin(r *record, survey *miniodrive.Survey) error {
+func (s *Server) begin(r *record, survey *miniodrive.Survey, recompress recompressor) error {
 	if r.Stage.copies() && !miniodrive.Moved(s.Dir) && r.Drive.Digest != survey.State.Digest {
 		return ais.Errorf(ais.Precondition, "MinIO's drive %s has changed since its unfinished takeover began. "+
 			"To begin again, stop MinIO and delete the incomplete copy, %s", s.Dir, s.Config.Dir)
 	}
 	if r.Stage != moving { // a move may have copied its largest key and not yet deleted it
-		if err := s.checkSpace(survey, s.moves(r)); err != nil {
+		if err := s.checkSpace(survey, s.moves(r), recompress); err != nil {
 			return err
 		}
 	}

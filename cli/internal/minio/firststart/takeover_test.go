@@ -79,23 +79,30 @@ func TestRefusals(t *testing.T) {
 func TestSpace(t *testing.T) {
 	s := serverOn(t, nil)
 	for _, b := range []miniodrive.Bucket{{Versions: 1, Bytes: 1 << 60}, {Markers: 1 << 48}} {
-		if err := s.checkSpace(&miniodrive.Survey{Buckets: []miniodrive.Bucket{b}}, false); !strings.Contains(fmt.Sprint(err), "AIS_TAKEOVER=move") {
+		if err := s.checkSpace(&miniodrive.Survey{Buckets: []miniodrive.Bucket{b}}, false, nil); !strings.Contains(fmt.Sprint(err), "AIS_TAKEOVER=move") {
 			t.Errorf("%+v: got %v, want a refusal", b, err)
 		}
 	}
 	for largest, fits := range map[int64]bool{1: true, 1 << 59: false} {
-		b := miniodrive.Bucket{Bytes: 1 << 60, LargestKey: miniodrive.Size{Bytes: largest}}
-		if err := s.checkSpace(&miniodrive.Survey{Buckets: []miniodrive.Bucket{b}}, true); (err == nil) != fits {
+		b := miniodrive.Bucket{Versions: 1 << 40, Bytes: 1 << 60, LargestKey: miniodrive.Size{Bytes: largest}}
+		if err := s.checkSpace(&miniodrive.Survey{Buckets: []miniodrive.Bucket{b}}, true, nil); (err == nil) != fits {
 			t.Errorf("a move with a key of %d bytes: got %v", largest, err)
 		}
 	}
-	compressed := &miniodrive.Survey{Buckets: []miniodrive.Bucket{{Bytes: 1 << 60, Saved: 1 << 59}}}
-	if err := s.checkSpace(compressed, true); !strings.Contains(fmt.Sprint(err), "MINIO_COMPRESSION_ENABLE=on") {
+	large := &miniodrive.Survey{Buckets: []miniodrive.Bucket{{Versions: 1 << 30, Bytes: 1 << 60}}}
+	if err := s.checkSpace(large, true, nil); !strings.Contains(fmt.Sprint(err), "padding") {
+		t.Errorf("a move of large objects: got %v, want a refusal", err)
+	}
+	compressed := &miniodrive.Survey{Buckets: []miniodrive.Bucket{{Versions: 1 << 40, Bytes: 1 << 60, Saved: 1 << 59}}}
+	if err := s.checkSpace(compressed, true, nil); !strings.Contains(fmt.Sprint(err), "MINIO_COMPRESSION_ENABLE=on") {
 		t.Errorf("a move that decompresses: got %v, want a refusal", err)
 	}
 	s.Around.Plan.Defaults = map[control.Name]string{control.BucketCompression: "zstd"}
-	if err := s.checkSpace(compressed, true); err != nil {
-		t.Errorf("a move that compresses again: got %v", err)
+	for _, fits := range []bool{true, false} {
+		err := s.checkSpace(compressed, true, func(int64) (bool, error) { return fits, nil })
+		if (err == nil) != fits {
+			t.Errorf("a move whose trial of the compression fits: %t: got %v", fits, err)
+		}
 	}
 }
 
@@ -104,7 +111,7 @@ func TestAMoveStaysOne(t *testing.T) {
 	r := &record{}
 	for _, move := range []bool{true, false} {
 		s.Move = move
-		if err := s.begin(r, &miniodrive.Survey{State: miniodrive.State{Digest: fmt.Sprint(move)}}); err != nil || r.Stage != moving {
+		if err := s.begin(r, &miniodrive.Survey{State: miniodrive.State{Digest: fmt.Sprint(move)}}, nil); err != nil || r.Stage != moving {
 			t.Fatalf("got %s, error %v", r.Stage, err)
 		}
 	}

@@ -227,7 +227,7 @@ func (s *surveyor) count(b *Bucket, o *Object) {
 			b.Versions++
 			b.Bytes += v.Size
 			for _, part := range v.Parts {
-				b.Saved += part.Size - part.stored
+				b.Saved += part.Saved()
 			}
 		}
 	}

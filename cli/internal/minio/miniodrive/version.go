@@ -48,6 +48,9 @@ type Part struct {
 	stored       int64 // bytes on the drive, without the hashes
 }
 
+// Saved returns the part of Size that compression saves on the drive. It can be negative.
+func (p Part) Saved() int64 { return p.Size - p.stored }
+
 type extent struct{ offset, size int64 }
 
 // The values of Version.Obstacle.
