@@ -36,6 +36,7 @@ func (a *Account) ForReplica(bytes int64) Priority {
 	return Restore
 }
 
-func (a *Account) fitsHeadroom(bytes int64) bool {
-	return bytes+HeadroomOf(a.Total())/lastPart <= a.Room(Client)
-}
+// RoomToFinish is the most bytes that a repair may store if it ends with them.
+func (a *Account) RoomToFinish() int64 { return a.Room(Client) - HeadroomOf(a.Total())/lastPart }
+
+func (a *Account) fitsHeadroom(bytes int64) bool { return bytes <= a.RoomToFinish() }

@@ -62,11 +62,24 @@ func (p *Pass) run(ctx context.Context, due *ais.SlotSet) {
 	afterUrgent := false
 	for class := disktime.Rescue; class <= disktime.Move && ctx.Err() == nil; class++ {
 		g := &groups[class]
+		if class > disktime.Rescue && len(g.unstarted) > 0 && p.overflows(ctx) {
+			return
+		}
 		if p.copyGroup(disktime.With(ctx, class), g, afterUrgent) {
 			return
 		}
 		afterUrgent = afterUrgent || len(g.behind)+len(g.unstarted) > 0
 	}
+}
+
+// overflows reports whether the slots that are not down to their last copy wait for a new disk.
+func (p *Pass) overflows(ctx context.Context) bool {
+	err := p.opt.Disks.Overflow()
+	if err != nil {
+		p.refused.Store(true)
+		p.progress.failed(ctx, err, p.opt.Now())
+	}
+	return err != nil
 }
 
 func never() bool { return false }
