@@ -3905,6 +3905,7 @@ components:
         garbage_bytes: {type: integer, format: int64, description: "The part of `used` in volumes that vacuum can free."}
         uncoded_bytes: {type: integer, format: int64, description: "The part of `used` in copies that wait for erasure coding."}
         space_withheld: {type: boolean, description: "Vacuum has stopped, because the filesystem keeps the space of removed files, as for a snapshot."}
+        withheld_objects: {type: integer, format: int64, description: "Objects that only this disk had when it returned. No request finds them."}
         waiting_bytes: {type: integer, format: int64, description: "The part of `used` in emptied files that stay for a copy of the node that may be under way."}
         waits_ended_from: {type: string, format: date-time, description: "A copy of the node that ran at any time from then to `waits_ended_to` may be incomplete, because emptied files were removed early."}
         waits_ended_to: {type: string, format: date-time, description: "The end of that period. Both are absent a day later."}

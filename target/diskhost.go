@@ -147,6 +147,8 @@ func (h diskHost) Incomplete(st *volume.Store, copies int) bool {
 
 func (h diskHost) Withholds(b ais.BucketID) bool { return h.t.opt.Withholds(b) }
 
+func (h diskHost) HoldersAnswer(ctx context.Context) bool { return h.t.opt.HoldersAnswer(ctx) }
+
 func (h diskHost) Interrupt(slot ais.Slot) { h.t.slots.Interrupt(slot) }
 
 func (h diskHost) AwaitWrites(ctx context.Context, slot ais.Slot, items []volume.Item) error {

@@ -88,6 +88,8 @@ type MountStatus struct {
 	Leaving, Waiting, Failed int
 	// Missed are the slots of which it held writes, when it was lost, that the node's other disks still lack.
 	Missed int
+	// Withheld are the objects that only it had when it returned: see package withheld.
+	Withheld int
 }
 
 // Status gives the state of all mountpaths.

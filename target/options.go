@@ -46,6 +46,8 @@ type Options struct {
 	// SetGone reports whether a coded set can never be read again.
 	// SetFreed reports whether the other targets have removed a set because they needed it no more.
 	SetGone, SetFreed func(context.Context, ais.SetID) bool
+	// HoldersAnswer reports whether every target that is not out can be asked for its shards.
+	HoldersAnswer func(context.Context) bool
 	// SetsConfirmed is Shards.Hold for many sets.
 	SetsConfirmed func(context.Context, []ais.SetID) []bool
 	// Lease is nil while this target may answer; asked when an answer is ready. LeaseMost is the longest that

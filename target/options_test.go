@@ -34,6 +34,7 @@ func plainOptions() *Options {
 		Shards:           nobody{},
 		SetGone:          func(context.Context, ais.SetID) bool { return false },
 		SetFreed:         func(context.Context, ais.SetID) bool { return false },
+		HoldersAnswer:    func(context.Context) bool { return true },
 		Hot:              func(ais.BucketID, ais.SetID) bool { return false },
 		Coded:            func(ais.BucketID) bool { return true },
 		Compressed:       func(ais.BucketID) bool { return false },

@@ -2,22 +2,26 @@ package target
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/mountpath/withheld"
 )
 
-// wantWithheld checks the values of the key that the disks of a node have withheld, after a power cut.
-func (s *script) wantWithheld(id ais.NodeID, values ...string) {
+// withheldOn returns what the disks of a node have withheld, after a power cut, as KEY=CONTENT.
+func (s *script) withheldOn(id ais.NodeID) (got []string) {
 	s.t.Helper()
 	node := s.nodes[id]
 	durable := node.mem.Clone().Crash(node.rng, disk.LoseAll)
-	var got, want []string
 	for _, d := range node.target.disks.Disks() {
 		names, err := withheld.Files(durable, d.Path.Data())
 		if err != nil {
@@ -35,6 +39,14 @@ func (s *script) wantWithheld(id ais.NodeID, values ...string) {
 			got = append(got, r.Object().Name+"="+body.String())
 		}
 	}
+	return got
+}
+
+// wantWithheld checks the values of the key that the disks of a node have withheld.
+func (s *script) wantWithheld(id ais.NodeID, values ...string) {
+	s.t.Helper()
+	got := s.withheldOn(id)
+	var want []string
 	for _, value := range values {
 		want = append(want, s.key+"="+string(content(value, 100)))
 	}
@@ -178,4 +190,104 @@ func TestRecordStaysUntilItIsWithheld(t *testing.T) {
 		s.awaitResilver()
 		s.wantWithheld(1, "old")
 	})
+}
+
+// The node starts without a disk, and its other disks have lost all entries of the coded sets without a trace.
+func TestCodedObjectsOfAnAbsentDiskAreWithheld(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var resilvering, answering atomic.Bool
+		resilvering.Store(true)
+		c := newSoleNode(t, true, &resilvering)
+		defer c.end()
+		node := c.nodes[1]
+		away := orderOf(node.target, c.slot(c.keys[0]))[0]
+		var want []string
+		for key, data := range c.stored {
+			items, err := away.Store().NameItems(c.b.ID, key)
+			c.must(err)
+			if len(items) > 0 {
+				want = append(want, key+"="+string(data))
+			}
+		}
+		if away.Store().Stats().Packed == 0 {
+			t.Fatal("the disk has no coded record")
+		}
+
+		equip := c.equip
+		c.locked(func() {
+			c.equip = func(node *citizen, o *Options, mux *transport.Mux, end *transport.Endpoint) {
+				equip(node, o, mux, end)
+				coder := c.coder(node.id)
+				o.Shards = silentShards{o.Shards, &answering}
+				o.HoldersAnswer = func(ctx context.Context) bool { return answering.Load() && coder.HoldersAnswer(ctx) }
+			}
+		})
+		answering.Store(true)
+		c.taken[away.Path.ID] = true
+		node.crash(disk.LoseAll)
+		c.must(node.mem.Rename(away.Path.Dir, "/unplugged"))
+		c.revive(1)
+		c.settled()
+		c.dropEverywhere(node)
+		c.reclaim()
+		c.rest()
+		if c.coder(1).Vacant() {
+			t.Fatal("the sets were freed while the disk was away")
+		}
+
+		answering.Store(false)
+		delete(c.taken, away.Path.ID)
+		c.must(errors.Join(node.mem.Rename("/unplugged", away.Path.Dir), node.mem.SyncDir("/mnt")))
+		c.must(node.target.Disks().Enable(c.ctx, away.Path.ID, ""))
+		c.rest()
+		c.sleep(2 * fillLater)
+		answering.Store(true)
+		c.sleep(purgeEvery)
+		c.awaitResilver()
+		got := c.withheldOn(1)
+		if !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(want))) {
+			t.Errorf("%d objects are withheld, want the %d of the disk with their content", len(got), len(want))
+		}
+		c.reclaim()
+		c.rest()
+		if !c.coder(1).Vacant() {
+			t.Error("the sets stay after the return")
+		}
+
+		node.crash(disk.LoseAll)
+		c.revive(1)
+		counted := 0
+		for _, status := range node.target.Disks().Status() {
+			counted += status.Withheld
+		}
+		if counted != len(want) {
+			t.Errorf("after a restart the status counts %d withheld objects, want %d", counted, len(want))
+		}
+	})
+}
+
+// dropEverywhere removes all objects from the stores in service, and writes no tombstone.
+func (c *spaceCycle) dropEverywhere(node *citizen) {
+	for _, store := range node.target.Stores() {
+		for key := range c.stored {
+			items, err := store.NameItems(c.b.ID, key)
+			c.must(err)
+			for _, it := range items {
+				c.must(store.DropName(c.ctx, it.Bucket, it.Name, it.Modified, nil))
+			}
+		}
+	}
+}
+
+// silentShards reads nothing while their holders do not answer.
+type silentShards struct {
+	volume.Shards
+	answering *atomic.Bool
+}
+
+func (s silentShards) ReadShard(v ais.VolumeID, p []byte, off int64) error {
+	if !s.answering.Load() {
+		return ais.Errorf(ais.Unavailable, "the holders are starting")
+	}
+	return s.Shards.ReadShard(v, p, off)
 }

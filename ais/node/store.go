@@ -44,6 +44,7 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 		Forward:          n.handover.Forward,
 		SetGone:          n.shards.Rules.Gone,
 		SetFreed:         n.shards.Rules.Freed,
+		HoldersAnswer:    n.shards.Sets.HoldersAnswer,
 		SetsConfirmed:    n.shards.Sets.Confirmed,
 		Peers:            n.courier,
 		Lease:            n.ahead.Lease,

@@ -302,6 +302,8 @@ type Mountpath struct {
 	UncodedBytes int64 `json:"uncoded_bytes,omitempty"`
 	// SpaceWithheld says that vacuum has stopped, because the filesystem keeps the space of removed files, as for a snapshot.
 	SpaceWithheld bool `json:"space_withheld,omitempty"`
+	// WithheldObjects are those that only this disk had when it returned. No request finds them.
+	WithheldObjects int64 `json:"withheld_objects,omitempty"`
 	// WaitingBytes is the part of Used in emptied files that stay for a copy of the node that may be under way.
 	WaitingBytes int64 `json:"waiting_bytes,omitempty"`
 	// A copy of the node that ran at any time from WaitsEndedFrom to WaitsEndedTo may be incomplete, because emptied

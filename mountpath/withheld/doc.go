@@ -10,6 +10,6 @@
 //	│ head length 4 │ record head in transit │ content │ CRC32C of all before  4 │
 //	└───────────────┴────────────────────────┴─────────┴─────────────────────────┘
 //
-// The content is decompressed, and stays encrypted. A file has the suffix .tmp until it is complete. The package
-// starts no goroutine.
+// The content is decompressed, and stays encrypted. That of an erasure-coded object is copied too, so a file needs no
+// shard. A file has the suffix .tmp until it is complete. The package starts no goroutine.
 package withheld

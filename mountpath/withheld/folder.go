@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"log/slog"
 	"path"
+	"sync/atomic"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/disk"
@@ -34,6 +35,8 @@ type Folder struct {
 
 	turn chan struct{} // has an element while the files or the following fields change
 	used *usage        // nil until the files are counted
+	// objects is the number of complete files. It is read without the turn.
+	objects atomic.Int64
 	// Each warning is logged once.
 	warnedKept, warnedFull bool
 }
@@ -56,14 +59,37 @@ func (f *Folder) lock(ctx context.Context) error {
 
 func (f *Folder) unlock() { <-f.turn }
 
-// Keep durably copies an object out of the mountpath's store. It leaves out one of which the store has no intact
-// content, and one that does not fit. After an error the record must stay.
-func (f *Folder) Keep(ctx context.Context, store *volume.Store, it *volume.Item, log *slog.Logger) error {
+// Load finds the objects that earlier processes have kept, for Objects.
+func (f *Folder) Load(ctx context.Context) error {
+	if err := f.lock(ctx); err != nil {
+		return err
+	}
+	defer f.unlock()
+	names, err := Files(f.fs, path.Dir(f.dir))
+	f.objects.Store(int64(len(names)))
+	return err
+}
+
+// Objects returns how many objects are withheld. It does not wait for the disk.
+func (f *Folder) Objects() int { return int(f.objects.Load()) }
+
+// Keep durably copies an object out of the mountpath's store. It leaves out one whose content cannot be read, and one
+// that does not fit. After an error the record must stay.
+//
+// The content of an erasure-coded object is read from its shards. If too few are found, the set was freed, provided that
+// holdersAnswer reports that every target can be asked.
+func (f *Folder) Keep(ctx context.Context, store *volume.Store, it *volume.Item, holdersAnswer func(context.Context) bool, log *slog.Logger) error {
 	if err := f.lock(ctx); err != nil {
 		return err
 	}
 	defer f.unlock()
 	err := f.keep(ctx, store, it, log)
+	if ais.IsKind(err, ais.Unavailable) {
+		if !holdersAnswer(ctx) {
+			return fmt.Errorf("withhold an object in %s: %w", f.dir, err)
+		}
+		err = f.keep(ctx, store, it, log) // a holder may have returned in between
+	}
 	unreadable := ais.IsKind(err, ais.Corrupt) || ais.IsKind(err, ais.NotFound) || ais.IsKind(err, ais.Unavailable)
 	switch {
 	case err == nil:
@@ -92,16 +118,11 @@ func (f *Folder) keep(ctx context.Context, store *volume.Store, it *volume.Item,
 	if !f.fits(it.Size) {
 		return errFull
 	}
-	records, err := store.ReadItem(ctx, *it, true)
-	if err != nil || len(records) == 0 {
+	record, err := store.ReadHead(*it)
+	if err != nil || record == nil {
 		return err
 	}
-	record := records[0]
-	onlyInShards := volume.IsReference(record) || it.Size > 0 && volume.CopiedBytes(store, record, it.Size) == 0
-	if onlyInShards {
-		return nil
-	}
-	head, headBytes, err := format.DecodeHead(record, 0, 0)
+	head, _, err := format.DecodeHead(record, 0, 0)
 	if err != nil {
 		return err
 	}
@@ -121,7 +142,7 @@ func (f *Folder) keep(ctx context.Context, store *volume.Store, it *volume.Item,
 	if replaced || o.Attributes.Archive.IsStub() || ais.IsCachePlaceholder(o.Attributes.StorageClass) {
 		return nil
 	}
-	if err := f.add(ctx, name, record[:headBytes], content); err != nil {
+	if err := f.add(ctx, name, record, content); err != nil {
 		return err
 	}
 	warnOnce(&f.warnedKept, log, "a returning disk has objects that the other replicas have deleted or lost; "+
@@ -184,6 +205,7 @@ func (f *Folder) add(ctx context.Context, name string, head []byte, content ais.
 	if err := f.fs.Rename(partial, name); err != nil {
 		return err
 	}
+	f.objects.Add(1)
 	f.used.files++
 	f.used.bytes += size
 	return f.fs.SyncDir(f.dir)
@@ -207,6 +229,7 @@ func (f *Folder) Erase(ctx context.Context) error {
 			return err
 		}
 	}
+	f.objects.Store(0)
 	return f.fs.SyncDir(f.dir)
 }
 

@@ -48,6 +48,7 @@ const (
 	codeDiskMoving     code = "disk-moving"
 	codeDiskSlow       code = "disk-slow"
 	codeDiskDamage     code = "disk-damage"
+	codeWithheld       code = "objects-withheld"
 	codeInspectionLate code = "inspection-late"
 	codeWorkLacksSpace code = "work-lacks-space"
 	codeNearlyFull     code = "nearly-full"
@@ -167,6 +168,7 @@ var kinds = []kind{
 	{code: codeDiskStuck, severity: warning, title: "Some data could not be moved to another disk", degrades: true, private: true},
 	{code: codeDiskMoving, severity: info, title: "Data is moving off a disk", private: true},
 	{code: codeDiskSlow, severity: warning, title: "A disk is slow", private: true},
+	{code: codeWithheld, severity: info, title: "A disk has returned with objects that the others lack", private: true},
 	{code: codeInspectionLate, severity: warning, title: "The inspection of a disk is behind", private: true},
 	{code: codeWorkLacksSpace, severity: warning, title: "Background work waits for space", private: true, follows: fullness},
 	{code: codeNearlyFull, severity: warning, title: "The cluster is nearly full", follows: fullness},

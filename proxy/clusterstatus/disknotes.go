@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/plural"
+	"github.com/ais/ais/xact/job"
 )
 
 // disk is a mountpath as its node has reported it.
@@ -34,7 +35,19 @@ func (s *survey) diskNotes() (notes []note) {
 	for _, d := range disks {
 		notes = append(notes, d.notes()...)
 	}
-	return append(notes, fullNotes(disks)...)
+	return slices.Concat(notes, s.overflowNotes(), fullNotes(disks))
+}
+
+// overflowNotes has a note for each node that does not restore the data of a lost disk, because it would not fit.
+func (s *survey) overflowNotes() (notes []note) {
+	for _, n := range s.nodes {
+		if n.report == nil || n.report.Rebalance == nil || !job.WaitsForSpace(n.report.Rebalance.Err) {
+			continue
+		}
+		notes = append(notes, codeWorkLacksSpace.note(ofNode(n.ID), "the repair on node %s is %s", n.ID, n.report.Rebalance.Err).
+			step("Replace the lost disk, or attach another. The repair then continues by itself", ""))
+	}
+	return notes
 }
 
 // note begins the text with the name of the disk.
@@ -73,7 +86,17 @@ func (d disk) notes() (notes []note) {
 			step("Add a disk or a node. The work then continues by itself", "").
 			step("Or free the space of objects that are already deleted", "ais start vacuum"))
 	}
+	if d.WithheldObjects > 0 {
+		notes = append(notes, d.withheldNote())
+	}
 	return slices.Concat(notes, d.moveNotes(), d.damageNotes())
+}
+
+func (d disk) withheldNote() note {
+	return d.note(codeWithheld, "has withheld objects: it returned with %s that the other replicas had deleted or lost", plural.Of(int(d.WithheldObjects), "object")).
+		and("No request finds them").
+		step("If you miss an object, run 'ais extract' on that node's directory and disks, and upload the file KEY~ais-VERSION", "").
+		lastResort("When you need none of them, erase them", "ais start vacuum --all", "the withheld objects of all disks")
 }
 
 // isAbsent reports whether a lost disk has not failed, but is not where it should be.

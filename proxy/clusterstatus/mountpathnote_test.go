@@ -26,6 +26,7 @@ func TestEachFaultOfADiskHasItsSteps(t *testing.T) {
 			"is lost: input/output error. Its device is /dev/sdb"},
 		{api.Mountpath{State: api.StateLost, Error: "input/output error", Mount: readOnly}, codeDiskReadOnly,
 			"sudo umount '/my disk' && { sudo fsck /dev/sdb; sudo mount '/my disk'; }"},
+		{api.Mountpath{State: api.StateEnabled, WithheldObjects: 2}, codeWithheld, "it returned with 2 objects"},
 		{api.Mountpath{State: api.StateEnabled, Doubted: 3}, codeDiskDoubted, "keys may be missing or outdated: 'ais storage mountpath accept-loss"},
 	} {
 		notes := disk{&c.disk, 1}.notes()

@@ -34,6 +34,7 @@ func withoutCluster(o target.Options) target.Options {
 	o.SetsConfirmed = func(_ context.Context, sets []ais.SetID) []bool { return make([]bool, len(sets)) }
 	o.Hot = func(ais.BucketID, ais.SetID) bool { return false }
 	o.Coded = func(ais.BucketID) bool { return false }
+	o.HoldersAnswer = func(context.Context) bool { return true }
 	o.Withholds = func(ais.BucketID) bool { return false }
 	o.Coding = func(ais.BucketID, int64) *volume.Coding { return nil }
 	o.Receives = func(string, string, int64) bool { return false }

@@ -47,6 +47,11 @@ func (s *Sets) Short(ctx context.Context, set ais.SetID) bool {
 	return bits.OnesCount32(present) < data
 }
 
+// HoldersAnswer reports whether every target that is not out says which shards it has.
+func (s *Sets) HoldersAnswer(ctx context.Context) bool {
+	return len(s.survey(ctx, s.opt.Map(), nil).missing) == 0
+}
+
 // Intact lists the undamaged shards on each filesystem in service.
 func (s *Sets) Intact() (byDisk [][]ais.VolumeID) {
 	positions := map[string]int{}

@@ -1,6 +1,7 @@
 package integration
 
 import (
+	"context"
 	"errors"
 	"log/slog"
 	"path/filepath"
@@ -36,7 +37,7 @@ func withholdAll(t *testing.T, dir string) map[string]string {
 	for _, bucket := range buckets {
 		entries, _, _, err := store.ListRaw(volume.RawListRequest{Bucket: bucket, Limit: 100})
 		for _, e := range entries {
-			err = errors.Join(err, folder.Keep(t.Context(), store, &e.Item, quiet))
+			err = errors.Join(err, folder.Keep(t.Context(), store, &e.Item, func(context.Context) bool { return true }, quiet))
 			versions[e.Item.Name] = ais.VersionID(e.Item.Created).String()
 		}
 		importOK(t, err)

@@ -102,6 +102,8 @@ func table() []mutation {
 			"target/internal/diskset/check.go", edits{"if withTombstones.lacks(it) &&": "if false && withTombstones.lacks(it) &&"}},
 		{"withholding: before a returned disk drops denied records", "target", "TestBackfillAndReadWithholdTheLastCopy",
 			"target/internal/diskset/withhold.go", edits{"if v.Resumes(disk, copies) {": "if true {"}},
+		{"withholding: the sets of an absent disk stay", "target", "TestCodedObjectsOfAnAbsentDiskAreWithheld",
+			"target/refers.go", edits{"return absent >= parity": "return absent >= parity && false"}},
 		{"withholding: a disk agrees to no purge of its outdated slots", "target", "TestPurgeAfterTheReturnIsNoEvidence",
 			"target/purge.go", edits{"return t.disks.OutdatedOn(disk, x.Slot)": "return false"}},
 		{"outdated records wait for a witness", "target", "TestRestoredNodeRevivesNothingWithoutAnInSyncPeer",

@@ -93,6 +93,8 @@ type Node interface {
 	AllDisksFailed(error)
 	// HoldsShards reports whether shards keep a drained mountpath in service.
 	HoldsShards(ais.MountpathID) bool
+	// HoldersAnswer reports whether every target that is not out can be asked for its shards.
+	HoldersAnswer(context.Context) bool
 	// WentBack reports whether a returning mountpath is in an earlier state than it was last seen in.
 	WentBack(*mountpath.Path) bool
 	// Returned is called when a mountpath has begun to serve, before a backfill of it can end.

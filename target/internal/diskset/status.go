@@ -16,6 +16,7 @@ type DiskStatus struct {
 	Stats                            volume.Stats
 	Err                              error
 	Leaving, Waiting, Failed, Missed int
+	Withheld                         int
 }
 
 // BriefStatus is Status without Leaving, Waiting and Failed, for which each slot that is astray must be judged.
@@ -28,6 +29,7 @@ func (st *state) briefStatus() []DiskStatus {
 		all[i] = DiskStatus{Path: d.Path, Err: err}
 		if err == nil {
 			all[i].Stats = store.Stats()
+			all[i].Withheld = d.withheld.Objects()
 		}
 		if loss := st.arrangement.MissedOf(d.Path.ID); loss != nil {
 			all[i].Missed = loss.Slots.Count()

@@ -51,6 +51,9 @@ func (r *storeRunner) open(ctx context.Context, d *Disk, cause error) (*volume.S
 	if o.Rebuild && d.lostEnds(store) { // it returns like any lost disk, and is compared then
 		return nil, errors.Join(ais.Errorf(ais.Corrupt, "its volumes have lost their last records"), store.Close())
 	}
+	if err := d.withheld.Load(ctx); err != nil {
+		r.opt.Logger.Warn("cannot count the withheld objects", "mountpath", d.Path.Dir, "err", err)
+	}
 	if !store.SetsConfirmed() {
 		end := r.revivals.begin()
 		defer end()

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/claims"
 )
@@ -30,7 +31,7 @@ func (v *View) withhold(ctx context.Context, opt *Options, disk int, slot ais.Sl
 		if it.Kind != volume.ItemEntry || wasOnAllReplicas || !opt.Buckets.Withholds(it.Bucket) {
 			continue
 		}
-		if err := v.disk(disk).withheld.Keep(ctx, store, &it, opt.Logger); err != nil {
+		if err := v.disk(disk).withheld.Keep(ctx, store, &it, opt.Node.HoldersAnswer, opt.Logger); err != nil {
 			return err
 		}
 	}
@@ -114,4 +115,15 @@ func (s *Set) EraseWithheld(ctx context.Context, id ais.MountpathID) error {
 		return err
 	}
 	return d.withheld.Erase(ctx)
+}
+
+// AbsentSinceStart counts the lost disks whose stores this process has never opened.
+func (s *Set) AbsentSinceStart() (disks int) {
+	l := s.views.layout()
+	for _, d := range l.disks {
+		if l.arrangement.StateOf(d.Path) == mountpath.Lost && d.lastOpen.Load() == nil {
+			disks++
+		}
+	}
+	return disks
 }
