@@ -40,3 +40,12 @@ func TestRankAddsUpUsersButNotDisks(t *testing.T) {
 		t.Errorf("disks: got %+v, want that of node 2 first", got.Disks)
 	}
 }
+
+func TestPollsAreNoClientWork(t *testing.T) {
+	for operation, want := range map[string]bool{"GET /v1/parse": false, "GET /v1/buckets": false, "GET /v1/devices": false, "POST /v1/join": false,
+		"GET /v1/xactions/{id}/events": false, "GET /v1/objects": true, "GET /v1/buckets/{bucket}/objects": true, "POST /v1/buckets": true, "GetObject": true} {
+		if got := isClientWork(operation); got != want {
+			t.Errorf("%s: got %t, want %t", operation, got, want)
+		}
+	}
+}

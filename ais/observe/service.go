@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/internal/auditlog"
 	"github.com/ais/ais/internal/httpserver"
 	"github.com/ais/ais/internal/rpc"
+	"github.com/ais/ais/proxy/admission"
 )
 
 var (
@@ -88,12 +89,10 @@ func (s *Service) counters() (counters, error) {
 // isClientWork leaves out monitoring, redirects (the request comes again) and streams (their duration is no latency).
 func isClientWork(operation string) bool {
 	switch operation {
-	case "Health", "Console", "GET /v1/cluster", "GET /v1/xactions", "GET /v1/cluster/performance", "GET /v1/nodes/{node}/log", "redirect",
-		"ListenNotification", "ListenBucketNotification", "GET /v1/xactions/{id}/events", "GET /v1/cluster/performance/history",
-		"GET /v1/cluster/top", "GET /v1/cluster/map", "GET /v1/nodes/{node}/runtime":
+	case "Health", "Console", "redirect", "ListenNotification", "ListenBucketNotification":
 		return false
 	}
-	return true
+	return !admission.IsPoll(operation)
 }
 
 func (s *Service) log(q logQuery) (logPage, error) {

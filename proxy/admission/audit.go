@@ -29,6 +29,8 @@ type Auditor struct {
 	Node                     string
 	Server                   *Server
 	Administrative, Requests *auditlog.Log
+
+	polls polls
 }
 
 // Observe implements httpserver.Config.Observe.
@@ -82,13 +84,15 @@ func (o *observation) Answered(ctx *fasthttp.RequestCtx) {
 	}
 }
 
-// Finished queues any other request.
+// Finished queues any other request, unless it repeats a poll.
 func (o *observation) Finished(receivedBytes, sentBytes int64) {
 	if r := o.record; !r.Administrative && o.handlers.Audit.Requests {
 		o.addOutcome(o.trace.Duration)
 		r.WaitedFor = o.trace.WaitedFor()
 		r.ReceivedBytes, r.SentBytes = receivedBytes, sentBytes
-		o.auditor.Requests.Append(r)
+		if !o.auditor.polls.repeats(r) {
+			o.auditor.Requests.Append(r)
+		}
 	}
 }
 
