@@ -13,11 +13,13 @@ import (
 )
 
 func newShowJob(s Surroundings, g *globals) *cobra.Command {
-	var follow, candidates bool
+	var follow, candidates, every bool
 	c := &cobra.Command{
 		Use:   "job [xaction] [KIND|ID]",
 		Short: "Show running and recently finished jobs",
-		Args:  cobra.MaximumNArgs(2),
+		Long: `Show the unfinished jobs, then those that have failed, and then the newest of the others, as far as they
+fit a screen. With a kind or an ID, --all, --no-headers or --json, the list is complete and in the order of the job table.`,
+		Args: cobra.MaximumNArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) > 0 && args[0] == "xaction" {
 				args = args[1:]
@@ -56,11 +58,15 @@ func newShowJob(s Surroundings, g *globals) *cobra.Command {
 			if g.json {
 				return printJSON(s.Stdout, append([]api.Xaction{}, jobs...)) // [] where there is none, not null
 			}
+			if len(args) == 0 && !every && !g.noHeaders {
+				return printJobOverview(s, g, jobs)
+			}
 			return printJobs(s, g, jobs)
 		},
 		ValidArgsFunction: completeArgs(g, completeJob, completeJob),
 	}
 	c.Flags().BoolVar(&follow, "progress", false, "wait for the job to end, with a progress bar on a terminal")
+	c.Flags().BoolVar(&every, "all", false, "list every job, with a row for each node's part")
 	c.Flags().BoolVar(&candidates, "candidates", false, "show detected work that has no job yet")
 	return c
 }

@@ -84,6 +84,9 @@ func goesByBytes(x *api.Xaction) bool { return x.ObjectsTotal == 0 && x.BytesTot
 // bytesLeft describes the progress of a job that goes by bytes.
 func bytesLeft(g *globals, x *api.Xaction) string {
 	left := max(0, x.BytesTotal-x.Bytes)
+	if left == 0 {
+		return fmt.Sprintf("%d%%, finishing after %s", x.Percent, g.units.size(x.Bytes))
+	}
 	text := fmt.Sprintf("%d%%, %s of %s left", x.Percent, g.units.size(left), g.units.size(x.BytesTotal))
 	if x.EstimatedEnd != nil && x.BytesPerSecond > 0 {
 		const secondsMax = 1 << 32 // fits a Duration

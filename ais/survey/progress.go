@@ -11,15 +11,17 @@ import (
 )
 
 const (
-	rateWindow     = 5 * time.Minute // over which the rate is averaged
-	estimateWindow = time.Hour       // and that of a repair whose bytes are estimated, and fall in steps
-	sampleGap      = 2 * time.Second // the least time between two samples
+	rateWindow     = 5 * time.Minute  // over which the rate is averaged
+	estimateWindow = time.Hour        // and that of a repair whose bytes are estimated, and fall in steps
+	stallAfter     = 30 * time.Second // without progress, a repair whose bytes are exact has no rate
+	sampleGap      = 2 * time.Second  // the least time between two samples
 )
 
 // progress is what a node remembers of the repair that is under way. The zero value is ready for concurrent use.
 type progress struct {
 	mu      sync.Mutex
 	samples []sample
+	stalled bool
 	sizes   map[ais.NodeID]*tolerance.Sizes
 	sizedAt time.Time
 }
@@ -62,6 +64,8 @@ func (p *progress) note(now time.Time, repair tolerance.Repair) {
 	case len(repair.Silent) > 0: // its bytes are wrong
 	case len(p.samples) == 0 || now.Sub(p.samples[len(p.samples)-1].at) >= sampleGap:
 		p.samples = append(p.samples, sample{now, repair.Bytes})
+		unchanged := slices.IndexFunc(p.samples, func(s sample) bool { return s.bytes == repair.Bytes })
+		p.stalled = !repair.Estimated && now.Sub(p.samples[unchanged].at) >= stallAfter
 		window := rateWindow
 		if repair.Estimated {
 			window = estimateWindow
@@ -82,7 +86,7 @@ func (p *progress) rate() int64 {
 			peak = last
 		}
 	}
-	if peak.bytes == last.bytes {
+	if peak.bytes == last.bytes || p.stalled {
 		return 0
 	}
 	return int64(float64(peak.bytes-last.bytes) / last.at.Sub(peak.at).Seconds())

@@ -17,6 +17,7 @@ func TestRateFollowsTheRemainingBytes(t *testing.T) {
 		{"it falls", 10, 900, 10},
 		{"another disk fails", 20, 5000, 0},
 		{"it falls from there", 30, 4000, 100},
+		{"it has stalled", 60, 4000, 0},
 		{"it has stalled for longer than the window", 1000, 4000, 0},
 		{"it is done", 1010, 0, 0},
 		{"the next repair starts afresh", 1020, 10, 0},

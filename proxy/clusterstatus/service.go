@@ -35,6 +35,7 @@ type Config struct {
 type Service struct {
 	config Config
 	doubts doubts
+	totals totals
 }
 
 // New returns a service.
