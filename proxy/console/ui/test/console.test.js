@@ -13,4 +13,5 @@ import "./devices.js";
 import "./admin.js";
 import "./roles.js";
 import "./top.js";
+import "./overview.js";
 import "./nodes.js";

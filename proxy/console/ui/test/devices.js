@@ -46,8 +46,12 @@ test("a block device is created, resized, snapshotted, cloned and removed", asyn
   const offline = { ...(await rest("GET", "/devices/vm1")), state: "offline", offline: "a disk was forgotten" };
   await page.route("**/v1/devices", (route) => route.fulfill({ json: { devices: [offline] } }));
   await page.route("**/v1/devices/vm1", (route) => route.fulfill({ json: offline }));
+  const [severity, summary, text] = ["critical", "A block device is offline", "device vm1 is offline: a disk was forgotten"];
+  const notes = [{ code: "device-offline", severity, title: summary, subject: "device vm1", text }];
+  const status = { ...(await rest("GET", "/cluster")), notes: [text], health: { severity, summary, notes } };
+  await page.route("**/v1/cluster", (route) => route.fulfill({ json: status }));
   await goTo(page, "Overview");
-  await see(region(page, "Data safety"), "Device vm1 may have lost data");
+  await see(region(page, "Data safety"), summary);
   await region(page, "Warnings").getByRole("link", { name: "Open devices" }).click();
   await page.getByRole("link", { name: "vm1", exact: true }).click();
   await see(page.getByRole("alert"), "ais block accept-loss vm1");

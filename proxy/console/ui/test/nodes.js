@@ -132,9 +132,12 @@ test("a rebalance is followed and stopped", async (t) => {
 
 test("the page follows the death of another node, and then of its own, also over HTTPS behind a load balancer", async (t) => {
   const page = await open(t, "overview");
-  await see(page, "Your data is safe");
+  await eventually(async () => {
+    const { health } = await rest("GET", "/cluster"); // earlier tests may have left a warning
+    assert.equal(await region(page, "Data safety").getByRole("heading").innerText(), health.summary);
+  });
   await see(region(page, "Data safety"), "1 node or 1 disk");
-  await see(region(page, "Throughput"), "requests per second");
+  await see(region(page, "Throughput"), /requests? per second/);
   const room = page.locator(".stat", { hasText: "Room for more" });
   await see(room, /^[1-9][\d.,]* [MGT]iB$/);
   await see(room, `in use, with the policy ${(await rest("GET", "/cluster")).space.room.policy}`);
@@ -150,14 +153,14 @@ test("the page follows the death of another node, and then of its own, also over
   const balanced = await open(t, "objects/bulk?search=before", { origin: await startBalancer(t), ignoreHTTPSErrors: true });
   await button(balanced, "Rename before/").click();
   process.kill(nodes[2].pid, "SIGKILL");
-  await see(page, "Redundancy is reduced");
+  await see(region(page, "Data safety"), "A node is down");
   await see(page, "2 of 3");
   await see(room, "Unknown");
   const warning = region(page, "Warnings").locator(".notice", {
-    hasText: `node 127.0.0.1:${nodes[2].ports.public} has been down since`,
+    hasText: `Node 127.0.0.1:${nodes[2].ports.public} is down`,
   });
-  await see(warning, /^\d+ buckets.* no redundancy left, because node/);
-  await see(warning, "Unless the node returns, its data is copied");
+  await see(warning, /\d+ buckets have less redundancy/);
+  await see(warning, "Unless it returns, the repair of its data starts at");
   assert.equal(await region(page, "Warnings").locator(".notice", { hasText: "survives the loss of" }).count(), 1);
   await see(region(page, "Warnings"), "Next step: Start the node");
   assert.equal(await page.getByText("cables").count(), 0);
@@ -191,7 +194,7 @@ test("the page follows the death of another node, and then of its own, also over
     await balanced.setViewportSize(size);
     await visit(balanced, "overview");
     await see(balanced.getByRole("alert"), "cannot reach a majority");
-    await region(balanced, "Data safety").waitFor();
+    await see(region(balanced, "Data safety"), "The cluster serves nothing");
     await fits(balanced, "outage");
   }
   await visit(balanced, "nodes");

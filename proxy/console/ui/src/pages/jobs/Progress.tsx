@@ -33,6 +33,8 @@ export function reasonOf(job: Job): string | undefined {
 }
 
 function timeLeft(job: Job): string {
+  if (job.waiting) return "waiting";
+  if (!job.objects_total && job.bytes_total && job.bytes >= job.bytes_total) return "finishing";
   if (!job.estimated_end) return "estimating the time left";
   return `about ${duration(Math.max(1, (Date.parse(job.estimated_end) - now()) / 1000))} left`;
 }

@@ -90,7 +90,9 @@ function NodeCard({ node, primary }: { node: ClusterNode; primary: boolean }) {
       {node.state === "down" || node.state === "out" ? (
         <p title={node.why}>
           {node.why?.includes("released its lease") ? "Stopped" : "Down"}
-          {node.seen && ` since ${clock(node.seen)}`}.{node.state === "out" && " Its data is assigned to the other nodes."}
+          {node.down_since && ` since ${clock(node.down_since)}`}.
+          {node.returns_at && ` It runs, but has failed too often, so it returns at ${clock(node.returns_at)}.`}
+          {node.state === "out" && " Its data is assigned to the other nodes."}
         </p>
       ) : (
         node.why && node.state !== "alive" && <p>{sentence(node.why)}</p>

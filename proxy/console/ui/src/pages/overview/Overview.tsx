@@ -1,4 +1,3 @@
-import { listDevices } from "../../api/devices";
 import { get, listBuckets, v1 } from "../../api/rest";
 import type { Bucket, Cluster } from "../../api/types";
 import { href } from "../../app/router";
@@ -20,21 +19,14 @@ import { Warnings } from "./Warnings";
 export function Overview() {
   const cluster = useQuery("cluster", (signal) => get<Cluster>(v1`/cluster`, signal), 3000);
   const buckets = useQuery("buckets", listBuckets, 10_000);
-  const devices = useQuery("devices", listDevices, 10_000).data ?? [];
-  const offline = devices.filter(({ state }) => state === "offline");
   return (
     <>
       <PageHeader title="Overview" about={cluster.data && `Cluster ${cluster.data.id}`} />
       <Loaded query={cluster}>
         {(status) => (
           <>
-            <Safety
-              cluster={status}
-              stale={!!cluster.error}
-              empty={buckets.data?.length === 0 && devices.length === 0}
-              offline={offline}
-            />
-            <Warnings cluster={status} offline={offline} />
+            <Safety cluster={status} stale={!!cluster.error} />
+            <Warnings cluster={status} />
             <Totals cluster={status} buckets={buckets.data} />
             <Pools cluster={status} />
             <Traffic />

@@ -59,7 +59,10 @@ export function Traffic() {
   );
   return (
     <div class="columns">
-      <Card title="Throughput" about={last ? `${count(last.requests)} requests per second${failing}${without}` : "Measuring…"}>
+      <Card
+        title="Throughput"
+        about={last ? `${plural(Math.round(last.requests), "request")} per second${failing}${without}` : "Measuring…"}
+      >
         <Loaded query={query}>
           {() => (
             <Chart
