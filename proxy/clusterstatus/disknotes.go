@@ -141,6 +141,7 @@ func (d disk) outageNote() note {
 // lostNote has the first line of the error, which is the cause. The others repeat it for each part of the store.
 func (d disk) lostNote(c code) note {
 	cause, _, _ := strings.Cut(d.Error, "\n")
+	cause = strings.TrimPrefix(cause, "mountpath "+d.Path+" is out of service: ")
 	cause = strings.TrimPrefix(cause, "mountpath "+d.Path+": ")
 	return d.note(c, "%s", strings.TrimSuffix("is lost: "+cause, ": "))
 }
@@ -229,7 +230,8 @@ func fullNotes(disks []disk) (notes []note) {
 			n = n.and("New objects may stay replicated in the main pool")
 		}
 		notes = append(notes, n.step("Add a disk or a node, or grow the filesystem", "").
-			step("Or free the space of objects that are already deleted", "ais start vacuum"))
+			step("Or free the space of objects that are already deleted", "ais start vacuum").
+			step("Or see whether another policy has more room", "ais show space"))
 	}
 	return notes
 }

@@ -50,11 +50,15 @@ func joinParts(found []note) (notes []note) {
 		}
 		notes = append(notes, n)
 	}
-	for _, part := range parts {
-		at := slices.IndexFunc(part.partOf, func(id ais.NodeID) bool {
+	end := func(part note) int {
+		return slices.IndexFunc(part.partOf, func(id ais.NodeID) bool {
 			_, owned := owner[id]
 			return owned
 		})
+	}
+	slices.SortStableFunc(parts, func(a, b note) int { return cmp.Or(cmp.Compare(end(a), end(b)), cmp.Compare(a.subject, b.subject)) })
+	for _, part := range parts {
+		at := end(part)
 		if at < 0 {
 			notes = append(notes, part)
 			continue
