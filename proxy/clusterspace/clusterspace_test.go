@@ -186,3 +186,17 @@ func TestTheRoomOfAutoFollowsItsCode(t *testing.T) {
 	}
 	wantTiB(t, "the room with two more disks", change.AfterBytes, 6)
 }
+
+func TestTheOwnerOfOldBucketsSeesAuto(t *testing.T) {
+	cluster := nodetest.New(t, 1)
+	cluster.Apply(control.ConfigSet{Values: map[string]string{"bucket.policy": "copies=3"}})
+	cluster.Apply(control.BucketCreate{Bucket: ais.Bucket{Name: "photos", Policy: "copies=3"}})
+	cluster.Apply(control.AutoSet{Auto: control.Auto{Data: 2, Widest: 2}})
+	s := Of(cluster.Nodes[0].View(), Disks{1: node(disk("a", 4, 3), disk("b", 4, 3), disk("c", 4, 3), disk("d", 4, 3))})
+	r := s.Suitable()[1]
+	if r.Policy != ais.PolicyAuto || r.StoredAs != "ec=2+2" || r.Disks != 2 {
+		t.Errorf("got %+v", r)
+	}
+	wantTiB(t, "the room", r.Bytes, 2)
+	wantTiB(t, "the room if all buckets had it", *holding(s, 4).Converted(r.Policy), 4)
+}

@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/cmap/room"
 	"github.com/ais/ais/target/tolerance"
 )
@@ -64,19 +65,22 @@ func (s *Survey) InUse() (rooms []api.Room) {
 	return rooms
 }
 
-// Suitable is InUse, followed by the other policies that the disks can carry: up to three copies, and for each tolerance
-// the narrowest of the codes that give the most room.
+// Suitable is InUse, followed by auto, and by the other ways to store objects that the disks can carry: up to three copies,
+// and for each tolerance the narrowest of the codes that give the most room.
 func (s *Survey) Suitable() []api.Room {
 	rooms := s.InUse()
 	if rooms == nil {
 		return nil
+	}
+	if s.view.Level() >= feature.AutoPolicy && !slices.Contains(s.policiesInUse(), ais.PolicyAuto) {
+		rooms = append(rooms, s.Room(ais.PolicyAuto))
 	}
 	var others []api.Room
 	for copies := control.CopiesDefault; copies >= 1; copies-- {
 		others = append(others, s.Room(ais.Policy{Copies: copies}.String()))
 	}
 	for _, r := range append(others, s.bestCodes()...) {
-		listed := slices.ContainsFunc(rooms, func(other api.Room) bool { return other.Policy == r.Policy })
+		listed := slices.ContainsFunc(rooms, func(other api.Room) bool { return other.StoredAs == r.StoredAs })
 		if !listed && r.StoredAs == r.Policy {
 			rooms = append(rooms, r)
 		}
