@@ -200,3 +200,22 @@ func TestTheOwnerOfOldBucketsSeesAuto(t *testing.T) {
 	wantTiB(t, "the room", r.Bytes, 2)
 	wantTiB(t, "the room if all buckets had it", *holding(s, 4).Converted(r.Policy), 4)
 }
+
+// 3 TiB wait as three copies, and will take twice their size.
+func TestCopiesThatWaitForCodingCountAsCoded(t *testing.T) {
+	for withheld, want := range map[bool]float64{false: 8 - 3, true: (16 - 9) / 2.0} {
+		var disks []api.Mountpath
+		for _, name := range []string{"a", "b", "c", "d"} {
+			d := disk(name, 4, 2.25)
+			d.UncodedBytes = d.Used
+			d.SpaceWithheld = withheld
+			disks = append(disks, d)
+		}
+		s := cluster(t, "ec=2+2", disks)
+		wantTiB(t, "the room", s.Space().Room.Bytes, want)
+		if got := s.Space().CodingBytes; got != 4*disks[0].Used {
+			t.Errorf("%d bytes wait for coding, want all", got)
+		}
+		wantTiB(t, "the room after no change", holding(s, 3).WithDisks(1, disks).AfterBytes, want)
+	}
+}

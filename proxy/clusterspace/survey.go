@@ -27,8 +27,9 @@ type Survey struct {
 	coded []room.Disk // so are the copies that wait for coding
 	empty []room.Disk // so is all data of the cluster, but not that of other programs
 
-	used, coding, vacuum, backup int64 // see api.Space
-	live                         int64 // the part of used that is not garbage
+	used, uncodedBytes, vacuum, backup int64 // see api.Space
+	live                               int64 // the part of used that is not garbage
+	coding                             int64 // the part of uncodedBytes whose space will return
 }
 
 // Of returns the survey of a cluster's members.
@@ -45,6 +46,7 @@ func of(view *control.View, members []*cmap.Node, disks Disks) *Survey {
 		for _, m := range disks[n.ID] {
 			s.used += m.Used - m.WaitingBytes
 			s.live += m.Used - m.WaitingBytes - m.GarbageBytes
+			s.uncodedBytes += m.UncodedBytes
 			s.vacuum += m.GarbageBytes
 			s.backup += m.WaitingBytes
 			if m.State != api.StateEnabled {
@@ -104,7 +106,11 @@ func (f *filesystem) add(n *cmap.Node, m *api.Mountpath) {
 	f.size = m.Total - m.Reserved
 	f.free = m.Free - m.Reserved
 	f.used += m.Used
+	if m.SpaceWithheld { // a snapshot of the filesystem keeps what is removed
+		return
+	}
 	f.returning += m.WaitingBytes + max(m.GarbageBytes-m.Used/garbageKept, 0)
+	f.coding += m.UncodedBytes
 }
 
 // divide gives each mountpath an equal part of the space, once so many bytes of theirs are freed.
@@ -122,5 +128,5 @@ func (s *Survey) Space() *api.Space {
 	if !s.Known() {
 		return &api.Space{Silent: s.silent}
 	}
-	return &api.Space{Room: new(s.Room(s.defaultPolicy())), UsedBytes: s.used, CodingBytes: s.coding, VacuumBytes: s.vacuum, BackupBytes: s.backup}
+	return &api.Space{Room: new(s.Room(s.defaultPolicy())), UsedBytes: s.used, CodingBytes: s.uncodedBytes, VacuumBytes: s.vacuum, BackupBytes: s.backup}
 }
