@@ -34,6 +34,8 @@ type obstacle struct {
 	refused bool // by the attach
 }
 
+func (o obstacle) mayPass() bool { return ais.IsKind(o.err, ais.Unavailable) }
+
 // NewDrives returns the drives of a line. attach does what 'ais storage mountpath attach' does, and fails with Precondition
 // only if the drive would leave no room.
 func NewDrives(listed []Drive, set *mountpath.Set, attach func(ctx context.Context, dir string) error, log *slog.Logger) *Drives {
@@ -47,7 +49,7 @@ func (d *Drives) Attach(ctx context.Context) {
 
 // Run tries the drives again whose obstacle may pass, such as a disk that is not mounted yet, until ctx ends.
 func (d *Drives) Run(ctx context.Context) error {
-	mayPass := func(drive Drive) bool { return ais.IsKind(d.obstacles()[drive.Path].err, ais.Unavailable) }
+	mayPass := func(drive Drive) bool { return d.obstacles()[drive.Path].mayPass() }
 	for slices.ContainsFunc(d.listed, mayPass) && flow.Poll(ctx, attachPause) {
 		d.tryEach(ctx, mayPass)
 	}
@@ -121,8 +123,8 @@ func (d *Drives) LeftOut() (drives []clusterstatus.LeftOutDrive) {
 	obstacles := d.obstacles()
 	for _, drive := range d.listed {
 		if found := obstacles[drive.Path]; found.err != nil && !d.inSet(drive) {
-			noRoom := found.refused && ais.IsKind(found.err, ais.Precondition)
-			drives = append(drives, clusterstatus.LeftOutDrive{Path: drive.Path, Why: found.err.Error(), NoRoom: noRoom})
+			drives = append(drives, clusterstatus.LeftOutDrive{Path: drive.Path, Why: found.err.Error(), Retried: found.mayPass(),
+				NoRoom: found.refused && ais.IsKind(found.err, ais.Precondition)})
 		}
 	}
 	return drives

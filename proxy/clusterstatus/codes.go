@@ -92,6 +92,11 @@ const (
 	codeKeyMissing      code = "key-missing"
 	codeVaultAway       code = "vault-unavailable"
 	codeVault           code = "vault-warning"
+	codeDriveLeftOut    code = "drive-left-out"
+	codeDriveUnlisted   code = "drive-unlisted"
+	codeHostUnjoined    code = "host-unjoined"
+	codeHostUnlisted    code = "host-unlisted"
+	codeVariablesDiffer code = "variables-differ"
 	codeSecretChanging  code = "secret-unconfirmed"
 	codeSecretStored    code = "secret-stored"
 	codeOwnerUnreviewed code = "owner-unreviewed"
@@ -212,6 +217,11 @@ var kinds = []kind{
 	{code: codeKeyMissing, severity: critical, title: "A node cannot open a key", degrades: true},
 	{code: codeVaultAway, severity: critical, title: "Vault cannot be used", degrades: true, private: true},
 	{code: codeVault, severity: warning, title: "Vault needs attention", private: true},
+	{code: codeDriveLeftOut, severity: warning, title: "A drive of the line is not in use", private: true},
+	{code: codeDriveUnlisted, severity: info, title: "A disk in use is not on the line", private: true},
+	{code: codeHostUnjoined, severity: warning, title: "A host of the line is not in the cluster", private: true},
+	{code: codeHostUnlisted, severity: info, title: "A node is not on the line", private: true},
+	{code: codeVariablesDiffer, severity: warning, title: "The variables of some hosts differ", private: true},
 	{code: codeSecretChanging, severity: warning, title: "The cluster secret is not confirmed on all nodes"},
 	{code: codeSecretStored, severity: info, title: "The cluster secret is stored beside the data", private: true},
 	{code: codeOwnerUnreviewed, severity: warning, title: "Some owners have access that no policy gives them", private: true},

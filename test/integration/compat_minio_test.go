@@ -140,3 +140,45 @@ func TestCompatServerDirectory(t *testing.T) {
 		})
 	}
 }
+
+// TestCompatServerGrows adds a drive and then a host to the line of a released server that has an attached disk.
+func TestCompatServerGrows(t *testing.T) {
+	t.Parallel()
+	f, old, volume := layOutServer(t)
+	old.bin = buildSource(t, extractRelease(t, previousRelease(t)))
+	old.env = append(old.env, "AIS_ALLOW_SHARED_FILESYSTEM=true", "MINIO_DEFAULT_BUCKETS=photos")
+	old.startServer()
+	c := newRaw(old)
+	stored := value{"cat", 1, 100}
+	c.putValue(t, "photos", stored)
+	first, err := cluster(t.Context(), old)
+	importOK(t, err)
+	mountpaths := "/v1/nodes/" + first.Nodes[0].ID + "/mountpaths"
+	attached, added := t.TempDir(), t.TempDir()
+	importOK(t, c.rest(t.Context(), "POST", mountpaths+"/attach", api.MountpathChange{Path: attached}, nil))
+
+	old.stop()
+	old.bin = realProgram
+	old.command = []string{"server", "--address", old.address(), added, attached, volume}
+	old.startServer()
+	var got api.Mountpaths
+	importOK(t, c.rest(t.Context(), "GET", mountpaths, nil, &got))
+	if len(got.Mountpaths) != 3 {
+		t.Errorf("got the mountpaths %+v, want three", got.Mountpaths)
+	}
+
+	old.stop()
+	other := f.layOut()
+	other.bin = realProgram
+	other.env = serverVariables(other, rootKey, rootSecret, "AIS_ALLOW_SHARED_FILESYSTEM=true")
+	line := []string{other.url() + t.TempDir(), old.url() + added, old.url() + attached, old.url() + volume}
+	for _, n := range []*node{other, old} {
+		n.command = append([]string{"server", "--address", n.address()}, line...)
+		n.env = append(n.env, "AIS_CLUSTER_SECRET="+clusterSecret, "AIS_CLUSTER="+n.portAddress(1), "AIS_GOSSIP="+n.portAddress(2), "AIS_ADMIN="+n.portAddress(3))
+		n.launch()
+	}
+	if state := f.agree(hangMax); state.ID != first.ID {
+		t.Errorf("got cluster %s, want %s", state.ID, first.ID)
+	}
+	awaitValue(t, newRaw(other), "photos", stored)
+}

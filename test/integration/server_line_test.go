@@ -18,6 +18,7 @@ import (
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/test/loopfs"
+	"github.com/ais/ais/test/prereq"
 )
 
 // site is four hosts in network namespaces. Each sees its own disks at the same paths, disk1 and up.
@@ -55,9 +56,13 @@ func newFilesystem(t *testing.T) string {
 	if full() {
 		return loopfs.Mount(t, "ext4", filepath.Join(dir, "image"), 1<<30)
 	}
-	importOK(t, unix.Mount("tmpfs", dir, "tmpfs", 0, "size=512m"))
-	t.Cleanup(func() { importOK(t, unix.Unmount(dir, unix.MNT_DETACH)) })
+	mountMemory(t, dir, "512m")
 	return dir
+}
+
+func mountMemory(t *testing.T, dir, size string) {
+	importOK(t, unix.Mount("tmpfs", dir, "tmpfs", 0, "size="+size))
+	t.Cleanup(func() { importOK(t, unix.Unmount(dir, unix.MNT_DETACH)) })
 }
 
 func (s *site) point(i int) string { return filepath.Join(s.points, fmt.Sprint("disk", i+1)) }
@@ -276,11 +281,64 @@ func (s *site) changePassword(t *testing.T) {
 		if err := c.rest(t.Context(), "GET", "/v1/cluster", nil, &state); err != nil {
 			return err
 		}
-		if state.State != api.StateOK {
-			return fmt.Errorf("got %+v", state)
+		namesStaleHosts := func(note string) bool {
+			return strings.Contains(note, "the cluster's root key") && strings.Contains(note, s.nodes[0].address()) && !strings.Contains(note, s.old.address())
+		}
+		if state.State != api.StateOK || !slices.ContainsFunc(state.Notes, namesStaleHosts) {
+			return fmt.Errorf("got the state %s and %q, want ok and the hosts with the old password", state.State, state.Notes)
 		}
 		return nil
 	})
+}
+
+// The line gets a drive that is mounted late, and one that cannot take a copy of the objects. Then it loses both.
+func TestServerSaysWhatItsLineDoesNotGet(t *testing.T) {
+	t.Parallel()
+	prereq.Root(t, "to mount filesystems")
+	first, small, large, late := t.TempDir(), t.TempDir(), t.TempDir(), filepath.Join(t.TempDir(), "late")
+	mountMemory(t, first, "256m")
+	mountMemory(t, small, "48m")
+	mountMemory(t, large, "256m")
+	_, n, _ := layOutServer(t)
+	n.env = append(n.env, "MINIO_DEFAULT_BUCKETS=photos")
+	start := func(drives ...string) {
+		n.kill()
+		n.command = append([]string{"server", "--address", n.address()}, drives...)
+		n.startServer()
+	}
+	awaitNote := func(code, command string) {
+		eventually(t, hangMax, "the status has "+code+" with "+command, func() error {
+			state, err := cluster(t.Context(), n)
+			if err != nil {
+				return err
+			}
+			if !slices.ContainsFunc(state.Health.Notes, func(note api.Note) bool { return note.Code == code && strings.Contains(note.String(), command) }) {
+				return fmt.Errorf("got %q", state.Notes)
+			}
+			return nil
+		})
+	}
+	start(first)
+	for i := range uint64(8) {
+		newRaw(n).putValue(t, "photos", value{fmt.Sprint(i), i + 1, 8 << 20})
+	}
+
+	start(small, late, first)
+	awaitNote("drive-left-out", "attach --force")
+	awaitNote("drive-left-out", "Mount its disk")
+	importOK(t, os.Symlink(large, late)) // a mount in one step, wherever the test's folders are
+	eventually(t, hangMax, "the late drive is attached", func() error {
+		if !strings.Contains(n.logText(), "do=attach mountpath="+late) {
+			return errUnlike
+		}
+		return nil
+	})
+
+	start(first)
+	awaitNote("drive-unlisted", "mountpath detach")
+	if written, err := os.ReadDir(small); len(written) > 0 || err != nil {
+		t.Errorf("got %v, error %v, want nothing on the small drive", written, err)
+	}
 }
 
 // listenAsSystemd gives a node's next start a socket. wait returns once that has got READY=1.
