@@ -11,13 +11,15 @@ license: Apache-2.0
 description: |-
   S3-compatible object storage cluster
   One static binary contains the storage server and the command-line client.
-  The package does not start the service; configure /etc/ais/ais.toml first.
+  The package starts no service; configure /etc/ais/server.env or /etc/ais/ais.toml first.
 
 contents:
   - {src: ais, dst: /usr/bin/ais}
   - {src: ais.service, dst: /usr/lib/systemd/system/ais.service}
+  - {src: ais-server.service, dst: /usr/lib/systemd/system/ais-server.service}
   - {dst: /etc/ais, type: dir, file_info: {mode: 0755}}
   - {src: ais.toml, dst: /etc/ais/ais.toml, type: config|noreplace, file_info: {mode: 0640, group: ais}}
+  - {src: server.env, dst: /etc/ais/server.env, type: config|noreplace, file_info: {mode: 0640, group: ais}}
   - {src: man/*.1.gz, dst: /usr/share/man/man1/}
   - {src: completions/ais.bash, dst: /usr/share/bash-completion/completions/ais}
   - {src: completions/ais.fish, dst: /usr/share/fish/vendor_completions.d/ais.fish}

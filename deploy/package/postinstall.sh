@@ -10,6 +10,9 @@ set -e
 
 # dpkg passes "configure" and the previous version; rpm passes the number of installed versions.
 case "$1:${2:-}" in
-configure: | 1:) echo "ais: edit /etc/ais/ais.toml, then run: systemctl enable --now ais" ;;
-configure:* | [2-9]:) echo "ais: the service was not restarted. On one node at a time, run: systemctl restart ais" ;;
+configure: | 1:)
+	echo "ais: name the drives in /etc/ais/server.env, then run: systemctl enable --now ais-server"
+	echo "ais: for a node with special roles, edit /etc/ais/ais.toml instead, then run: systemctl enable --now ais"
+	;;
+configure:* | [2-9]:) echo "ais: the service was not restarted. On one node at a time, run: systemctl try-restart ais ais-server" ;;
 esac

@@ -206,6 +206,11 @@ func (im *image) newClient(t *testing.T, l *lan, host int, endpoint string) *con
 // awaitCluster waits until the endpoint reports a healthy cluster of three voters, and returns its id.
 func (c *container) awaitCluster(endpoint string) string {
 	c.t.Helper()
+	return c.awaitClusterOf(endpoint, 3)
+}
+
+func (c *container) awaitClusterOf(endpoint string, nodes int) string {
+	c.t.Helper()
 	var cluster api.Cluster
 	eventually(c.t, hangMax, endpoint+" is in a cluster of three voters", func() error {
 		text, err := c.exec("ais", "--endpoint", endpoint, "show", "cluster", "--json")
@@ -214,8 +219,7 @@ func (c *container) awaitCluster(endpoint string) string {
 		}
 		cluster = api.Cluster{}
 		succeed(c.t, json.Unmarshal([]byte(text), &cluster))
-		if cluster.State != "ok" || len(cluster.Nodes) != 3 ||
-			slices.ContainsFunc(cluster.Nodes, func(n api.Node) bool { return !n.Vote }) {
+		if cluster.State != "ok" || len(cluster.Nodes) != nodes || voters(&cluster) != 3 {
 			return errors.New(text)
 		}
 		return nil

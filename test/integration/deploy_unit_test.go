@@ -40,6 +40,19 @@ func TestDeployUnitRestartsACrashedNode(t *testing.T) {
 	}
 }
 
+// The second unit is a copy, so that each can be installed by hand.
+func TestDeployUnitsDifferOnlyInTheirCommand(t *testing.T) {
+	t.Parallel()
+	own := regexp.MustCompile(`(?m)^(Description|Documentation|EnvironmentFile|ExecStart)=.*\n`)
+	shared := func(name string) string { return own.ReplaceAllString(shipped(t, "package/"+name, nil), "") }
+	if shared("ais.service") != shared("ais-server.service") {
+		t.Error("ais.service and ais-server.service have different settings")
+	}
+	if got := slices.Concat(unitSetting(t, "Type"), unitSetting(t, "TimeoutStartSec")); !slices.Equal(got, []string{"notify", "infinity"}) {
+		t.Errorf("got Type and TimeoutStartSec %q, want a start that ends only when the node says so", got)
+	}
+}
+
 func TestDeployFirewallAdmitsVRRP(t *testing.T) {
 	t.Parallel()
 	steps := between(sourceText(t, "../../docs/guides/load-balancer.md"), "\n## A virtual address", "\n## ")
