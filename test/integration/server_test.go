@@ -245,7 +245,7 @@ func TestServerBehavesAsMinIOsProcess(t *testing.T) {
 	if host != "127.0.0.1" {
 		t.Fatalf("the probe goes to %s, want loopback", host)
 	}
-	n.command = append(n.command, "--address", "127.0.0.2:"+port)
+	n.command[slices.Index(n.command, n.address())] = "127.0.0.2:" + port
 	wait := listenAsSystemd(t, n)
 	n.startServer()
 	wait()
