@@ -12,7 +12,7 @@ that node adds the key, removes all other root keys, and writes the change to it
 the voters. Users, their keys and the data stay as they are.
 
 DIR is the --dir of 'ais node', or the directory of 'ais server', which also keeps the key of its variables.
-Any later start of 'ais server' with those variables removes the new key.`,
+Any later start of 'ais server' with those variables removes the new key; with peers, only one that changes them.`,
 		Example:           "  sudo ais key reset-root /var/lib/ais && sudo systemctl restart ais",
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: completeArgs(g, completeFiles),
