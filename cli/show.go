@@ -314,7 +314,7 @@ func describeTrouble(m *api.Mountpath) string {
 	case m.Paused:
 		return "paused: the disk hangs, and is expected back"
 	case m.Slow && m.Error == "":
-		return "slow: reads use other copies"
+		return "slow"
 	}
 	return orDash(m.Error)
 }

@@ -15,6 +15,9 @@ type Activity struct {
 	Bytes    int64         // of those
 	Busy     time.Duration // with at least one request in progress; it wraps after 49 days
 	Pending  int64         // requests in progress now
+
+	Discards   int64         // that have completed; they are not among Requests
+	Discarding time.Duration // the sum of their durations; Busy includes that time
 }
 
 // ActivityOf returns the activity of the disk with a Usage.DeviceID, without waiting for that disk. The result is zero
@@ -34,9 +37,11 @@ func ActivityOf(fsys FS, device uint64) Activity {
 // parseActivity reads the fields that Linux describes in Documentation/block/stat.rst.
 func parseActivity(text string) Activity {
 	const sectorBytes = 512
-	var reads, readSectors, writes, writeSectors, pending, busyMillis, unused int64
-	_, err := fmt.Sscan(text, &reads, &unused, &readSectors, &unused, &writes, &unused, &writeSectors, &unused, &pending, &busyMillis)
-	if err != nil {
+	const fieldsLeast = 10 // Linux counts discards since 4.18
+	var reads, readSectors, writes, writeSectors, pending, busyMillis, discards, discardMillis, unused int64
+	fields, _ := fmt.Sscan(text, &reads, &unused, &readSectors, &unused, &writes, &unused, &writeSectors, &unused, &pending, &busyMillis,
+		&unused, &discards, &unused, &unused, &discardMillis)
+	if fields < fieldsLeast {
 		return Activity{}
 	}
 	return Activity{
@@ -44,5 +49,8 @@ func parseActivity(text string) Activity {
 		Bytes:    (readSectors + writeSectors) * sectorBytes,
 		Busy:     time.Duration(busyMillis) * time.Millisecond,
 		Pending:  pending,
+
+		Discards:   discards,
+		Discarding: time.Duration(discardMillis) * time.Millisecond,
 	}
 }

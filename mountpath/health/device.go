@@ -21,7 +21,7 @@ func (j *Judge) Counted(now ais.Instant, id ais.MountpathID, a disk.Activity) {
 		return
 	}
 	d := &p.device
-	completed := a.Requests != d.now.Requests
+	completed := a.Requests != d.now.Requests || a.Discards != d.now.Discards
 	if completed || a.Pending == 0 {
 		d.moved = now
 	}

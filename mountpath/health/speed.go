@@ -55,10 +55,17 @@ func (j *Judge) sampleDevice(now ais.Instant, p *patient) {
 		return
 	}
 	requests := to.Requests - from.Requests + (to.Bytes-from.Bytes)/requestBytes
-	if requests >= sampleRequests {
-		p.speed.from = to
-		j.addSample(now, p, (to.Busy-from.Busy)/time.Duration(requests))
+	if requests < sampleRequests {
+		return
 	}
+	p.speed.from = to
+	busy := to.Busy - from.Busy
+	discarding := max(0, to.Discarding-from.Discarding)
+	if 2*discarding > busy { // as under fstrim; the rest says little
+		p.speed.slowRun = 0
+		return
+	}
+	j.addSample(now, p, (busy-discarding)/time.Duration(requests))
 }
 
 // sampleProbe takes a sample from a probe, for a disk without the kernel's counters. The disk was busy for all of that
