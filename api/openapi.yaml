@@ -3914,6 +3914,10 @@ components:
         full: {type: boolean, description: Writes are refused for lack of space.}
         slow: {type: boolean, description: "The disk serves, but reads use other copies where they can."}
         paused: {type: boolean, description: "The disk is lost because it hangs or is reopening. It returns by itself, and is not rebuilt before cluster.out_after."}
+        absent: {type: boolean, description: "The disk is lost because it was not mounted, or its device was gone."}
+        returns: {type: boolean, description: "The disk is lost, and returns by itself once it is mounted and passes its probes."}
+        well: {type: boolean, description: "The disk is lost, passes its probes again, and waits to be enabled."}
+        unadopted: {type: string, description: "Why the blank disk that is mounted at the place of this lost one has not replaced it."}
         reopening: {$ref: "#/components/schemas/Reopening"}
         pool: {type: string, enum: [main, capacity]}
         shortage: {type: string, description: "The work that waits for space on the disk, with the bytes that it needs."}

@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/ais/node"
 	"github.com/ais/ais/ais/nodedir"
+	"github.com/ais/ais/internal/disk"
 )
 
 // forceNewOffline starts a new generation in the directory of a stopped node.
@@ -34,7 +35,7 @@ func forceNewOffline(c *cobra.Command, s Surroundings, snapshot string, after ai
 
 func markRestored(_ *cobra.Command, s Surroundings, dir string) error {
 	dir, _, err := nodeIn(dir)
-	if err != nil {
+	if err != nil && !nodedir.WasLocked(disk.OS(), dir) { // a start that has waited for drives may have left no more
 		return err
 	}
 	if err := nodedir.BecomeOwner(dir, nil); err != nil {

@@ -38,6 +38,9 @@ func contains(outer, inner string) bool {
 	return strings.HasPrefix(inner+"/", strings.TrimSuffix(outer, "/")+"/")
 }
 
+// IsBelow reports whether the mountpath's directory is dir, or is inside it.
+func (p *Path) IsBelow(dir string) bool { return contains(dir, p.Dir) }
+
 // checkDataFolders refuses two mountpaths of which one is in the other's data folder, which a detach deletes.
 func checkDataFolders(a, b string) error {
 	for _, pair := range [][2]string{{a, b}, {b, a}} {

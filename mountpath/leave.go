@@ -55,6 +55,8 @@ func (s *Set) Retired(ctx context.Context, id ais.MountpathID) error {
 	}
 	if detach {
 		err = s.wipe(ctx, p) // the lock is held still: nobody uses the place meanwhile
+	} else if s.opt.Private != "" {
+		s.removePrivate(ctx, p)
 	}
 	s.release(ctx, p.Dir)
 	return err
@@ -236,8 +238,24 @@ func (s *Set) Forget(ctx context.Context, id ais.MountpathID) error {
 		if e := s.clean(ctx, p); e != nil {
 			s.opt.Logger.Warn("cannot remove ais data from a detached mountpath", "mountpath", p.Dir, "err", e)
 		}
+	} else if err == nil && s.opt.Private != "" {
+		s.removePrivate(ctx, p)
 	}
 	return err
+}
+
+// removePrivate removes Options.Private from a mountpath that an operator has taken out of service, if its disk is there.
+func (s *Set) removePrivate(ctx context.Context, p *Path) {
+	name := path.Join(p.Data(), s.opt.Private)
+	failed, err := within(ctx, s.opt.Patience, nil, func() error {
+		if p.Verify() != nil {
+			return nil
+		}
+		return errors.Join(s.opt.FS.Remove(name), s.opt.FS.SyncDir(p.Data()))
+	})
+	if err = errors.Join(failed, err); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		s.opt.Logger.Warn("cannot remove a file that may hold the cluster secret from a mountpath", "file", name, "err", err)
+	}
 }
 
 // clean takes off what a mountpath that nobody uses has left behind. s.changing is held.

@@ -38,6 +38,9 @@ type Options struct {
 	// Expendable names a file in the data directory that is given up if a start finds no other space there.
 	Expendable string
 
+	// Private names a file in the data directory that Retired and Forget remove even from a disk whose objects they leave.
+	Private string
+
 	// AllowSharedFilesystem takes mountpaths that share a filesystem, as on a developer's machine.
 	AllowSharedFilesystem bool
 

@@ -159,6 +159,9 @@ func (d *decision) takeMembers(authority *identity, found, mine []*finding) (bef
 			m.err = missingError(r, found)
 			missing = append(missing, m.err.Error())
 		}
+		if m.at == nil {
+			m.err = markIfAbsent(m.err, r, found)
+		}
 		d.id.Mountpaths, d.members = append(d.id.Mountpaths, r), append(d.members, m)
 	}
 	before = aimAmong(earlier)

@@ -15,7 +15,7 @@ func (p *Path) Verify() error {
 		return err
 	}
 	if was := p.device.Load(); was != 0 && was != u.DeviceID && p.Err() == nil {
-		return ais.Errorf(ais.Unavailable, "%s is now on a different filesystem: was its disk unmounted?", p.Dir)
+		return absentError{ais.Errorf(ais.Unavailable, "%s is now on a different filesystem: was its disk unmounted?", p.Dir)}
 	}
 	b, err := p.probeFS.ReadFile(identityName(p.Dir))
 	if errors.Is(err, fs.ErrNotExist) { // on FUSE, an open can miss a file that a rename is replacing

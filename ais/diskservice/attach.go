@@ -28,7 +28,8 @@ func (s *Service) attach(ctx context.Context, t *target.Target, c api.MountpathC
 			return ais.Errorf(ais.Invalid, "%s does not exist on the node: mount the disk there, or create the directory on it", c.Path)
 		}
 	}
-	if !c.Force {
+	_, unknown := s.mountpathNamed(c.Path)
+	if !c.Force && unknown != nil && path.IsAbs(c.Path) { // Attach refuses the others
 		if err := s.checkRoom(ctx, c); err != nil {
 			return err
 		}
@@ -40,9 +41,6 @@ func (s *Service) attach(ctx context.Context, t *target.Target, c api.MountpathC
 // checkRoom refuses a disk that would leave no room: one that is to take a copy or a shard of everything, and is too small
 // for that. What cannot be measured is taken to fit, because a new disk is often the way out of trouble.
 func (s *Service) checkRoom(ctx context.Context, c api.MountpathChange) error {
-	if _, err := s.mountpathNamed(c.Path); err == nil || !path.IsAbs(c.Path) {
-		return nil // the attach refuses it
-	}
 	added, err := measureDisk(s.Machine.FS, path.Clean(c.Path))
 	if err != nil {
 		return nil // the attach reports it

@@ -20,13 +20,14 @@ type patients struct {
 	disks      *mountpath.Set
 	target     *target.Target
 	reopenings *reopenings
+	returns    func(*mountpath.Path) bool // Service.followComeback
 }
 
 // List implements health.Disks.
 func (n patients) List() (all []health.Disk) {
 	for _, p := range n.disks.Paths() {
 		d := health.Disk{ID: p.ID, Dir: p.Data(), State: health.Off, Verify: p.Verify, Traffic: &p.Traffic,
-			Activity: n.disks.Activity(p), OldestCall: p.OldestCall(), Buffered: p.Buffered()}
+			Activity: n.disks.Activity(p), OldestCall: p.OldestCall(), Buffered: p.Buffered(), Returns: n.returns(p)}
 		switch state := p.State(); {
 		case state.Readable() && p.Err() == nil:
 			d.State = health.Serving
@@ -66,12 +67,13 @@ func (s *Service) CheckHealth(ctx context.Context, t *target.Target, registry pr
 	}
 	s.Disks.Supervise(true)
 	defer s.Disks.Supervise(false)
-	checker := health.New(health.Options{Disks: patients{s.Disks, t, &s.reopenings}, FS: s.Machine.FS, Clock: s.Machine.Boot, Log: s.Log,
+	checker := health.New(health.Options{Disks: patients{s.Disks, t, &s.reopenings, s.followComeback}, FS: s.Machine.FS, Clock: s.Machine.Boot, Log: s.Log,
 		Config:          func() health.Config { return HealthConfig(s.State.Config()) },
 		Probed:          func(id ais.MountpathID, took time.Duration) { probe.WithLabelValues(id.String()).Set(took.Seconds()) },
 		Pause:           t.Disks().Pause,
 		OldestIndexCall: s.IndexFS.Oldest,
 		Asleep:          s.Asleep,
+		Well:            func(id ais.MountpathID, well bool) { s.comebacks.with(id, func(c *comeback) { c.well = well }) },
 		Stopped: func(stopped, frozen bool) {
 			s.stopped.Store(stopped)
 			s.allHang.Store(frozen)
@@ -82,6 +84,9 @@ func (s *Service) CheckHealth(ctx context.Context, t *target.Target, registry pr
 		Events: func(v health.Verdict) {
 			verdicts.WithLabelValues(v.Disk.String(), v.Action.String()).Inc()
 			s.noteSpeed(v)
+			if v.Action == health.Enable {
+				s.comebacks.with(v.Disk, func(c *comeback) { c.countReturn(time.Now()) })
+			}
 		}})
 	s.checker.Store(checker)
 	defer s.checker.Store(nil)

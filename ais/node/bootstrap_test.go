@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/ais/mirror"
 )
 
 // logWatcher cancels a context at the first log line that contains a text.
@@ -38,6 +39,9 @@ func TestBootstrapListOfOne(t *testing.T) {
 		lost := c.lost
 		if err := os.RemoveAll(lost); err != nil {
 			t.Fatal(err)
+		}
+		for _, m := range cfg.Mountpaths { // or a mirror would succeed the directory
+			mustSucceed(t, os.Remove(filepath.Join(m, ".ais", mirror.HeaderBase)))
 		}
 		ctx, cancel := context.WithCancel(t.Context())
 		var log strings.Builder

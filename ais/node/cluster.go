@@ -90,6 +90,7 @@ func newProposalID() (id control.ProposalID) {
 // applied passes each newer view to the parts that must have it before any lease under it.
 func (n *node) applied(v *control.View) {
 	n.dir.Seal.Follow(v)
+	n.dir.Mirrors.Follow(v)
 	v = n.state.Applying(v) // a target that has just opened must also get a view that is not published yet
 	n.guard.Changed(v)
 	n.standing.Apply(v.Map())

@@ -181,6 +181,9 @@ func TestForceNewFromACopy(t *testing.T) {
 			if err := os.RemoveAll(cfg.Dir); err != nil {
 				t.Fatal(err)
 			}
+			for _, m := range cfg.Mountpaths { // or the start would take a mirror
+				mustSucceed(t, os.Remove(headerOn(m)))
+			}
 			if err := Run(t.Context(), cfg, discarded()); !ais.IsKind(err, ais.Corrupt) || !strings.Contains(err.Error(), "force-new") {
 				t.Errorf("a start without the control state: got %v, want Corrupt, with a word of force-new", err)
 			}

@@ -58,6 +58,9 @@ func (n *node) open(g *group) error {
 	if err := n.whileProbed(g, n.provision); err != nil {
 		return err
 	}
+	if err := n.dir.Mirrors.Sync(); err != nil { // the start has changed files
+		return err
+	}
 	if err := n.openDoors(n.configured()); err != nil {
 		return err
 	}
@@ -67,6 +70,9 @@ func (n *node) open(g *group) error {
 
 // openDir finds out who this node is and of which cluster, and opens its mountpaths.
 func (n *node) openDir(g *group) error {
+	if err := n.dir.AwaitDrives(g.ctx, n.health.SetWaiting); err != nil {
+		return err
+	}
 	if err := n.dir.CheckSecret(); err != nil {
 		return err
 	}
@@ -112,6 +118,9 @@ func (n *node) openDir(g *group) error {
 		n.member.Size = n.interim.size
 		n.dir.RaiseEpoch(n.interim.recorded.Epoch)
 	} else if err := n.dir.BeginEpoch(g.ctx); err != nil {
+		return err
+	}
+	if err := n.dir.OpenMirrors(); err != nil {
 		return err
 	}
 	n.health.SetID(n.dir.Record.Node)
@@ -218,6 +227,8 @@ func (n *node) openObjects(g *group) (err error) {
 		g.start("hung disks", leavePhase, func(ctx context.Context) error { return n.disks.WatchHangs(ctx, t, n.replica.StandingChanged) })
 		g.start("failing disks", leavePhase, func(ctx context.Context) error { return n.disks.DrainFailingDisks(ctx, t) })
 		g.start("crowded disks", leavePhase, func(ctx context.Context) error { return n.disks.RelieveCrowdedDisks(ctx, t) })
+		g.start("blank disks", leavePhase, func(ctx context.Context) error { return n.disks.AdoptBlankDisks(ctx, t, n.checkForget) })
+		g.start("mirrors of the directory", storePhase, n.dir.Mirrors.Run)
 		g.start("slow disks", leavePhase, func(ctx context.Context) error { return n.disks.RelieveSlowDisks(ctx, t) })
 		g.start("mountpaths of coded sets", leavePhase, func(ctx context.Context) error { return n.shards.Follow(ctx, t) })
 		g.start("lent space", leavePhase, func(ctx context.Context) error { return n.shards.Admission.Run(ctx, t) })

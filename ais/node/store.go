@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/mountpath/shard"
 	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/proxy/clusterstatus"
 	"github.com/ais/ais/target"
 	"github.com/ais/ais/target/pacing"
 	"github.com/ais/ais/target/restorecheck"
@@ -117,6 +118,14 @@ func (n *node) accuse(id ais.NodeID) {
 	if !n.disks.Stopped() {
 		n.reportFailure(id)
 	}
+}
+
+// checkForget implements diskservice.CheckForget.
+func (n *node) checkForget(ctx context.Context, disk ais.MountpathID) (clusterstatus.DiskOrder, error) {
+	if !n.doors.Started() {
+		return clusterstatus.DiskOrder{}, ais.Errorf(ais.Unavailable, "the node is starting")
+	}
+	return clusterstatus.ForgetOwnDisk(ctx, n.status.Load(), n.state.Self(), disk)
 }
 
 // holds is the target of this node.

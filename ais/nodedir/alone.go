@@ -17,7 +17,8 @@ import (
 
 // A node that is its whole cluster cannot get the control state from others. It has it three times: in the log, in the
 // log's spare, and in a copy on each mountpath. If the log is damaged or behind, the directory is a copy, or the stores are
-// ahead of all three, the node takes the newest of them and begins a new generation with it.
+// ahead of all three, the node takes the newest of them and begins a new generation with it. A mirror counts as a spare here;
+// succession.go has the cases in which it replaces the log or the whole directory.
 //
 // The files of a copy have different ages. Say tar reads the control state at 02:00, the server creates a bucket and
 // restarts at 03:00, and tar reads the last volume at 04:00. That volume has records with a bucket id, a map version and an
@@ -41,6 +42,9 @@ type savedState struct {
 // LoadToStart is Load for a node that is about to run. A node alone recovers its control state here.
 func (d *Dir) LoadToStart(ctx context.Context) error {
 	err := d.Load()
+	if d.succession.heir != nil {
+		d.Record.Peers = nil // the record trails the map
+	}
 	if d.knowsOthers() && err == nil {
 		if err := d.Machine.FS.Remove(d.spareName()); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			d.Log.Warn("cannot remove the spare of the control log", "err", err)
@@ -51,7 +55,12 @@ func (d *Dir) LoadToStart(ctx context.Context) error {
 		return err
 	}
 	hasRun := d.Record.Node != 0 || d.recordDamage != nil // an empty directory may be a disk that is not mounted
-	if hasRun {
+	if d.succession.heir == nil && (err != nil || d.EmptyLog()) {
+		d.succession.heir = d.heirOfLog()
+	}
+	if d.succession.heir != nil {
+		err = d.inherit(ctx)
+	} else if hasRun {
 		err = d.recoverAlone(ctx, err)
 	}
 	if err == nil && !d.knowsOthers() && (!d.EmptyLog() || !hasRun || d.Record.Forming) {
@@ -126,12 +135,17 @@ func (d *Dir) newestState(logged *savedState) *savedState {
 	return newest
 }
 
-// otherStates reads the spare, and then the copies on the configured mountpaths. It skips those that are not intact, and
+// otherStates reads the spare, the newest mirror, and then the copies on the configured mountpaths. It skips those that are not intact, and
 // does not decode what logged has too.
 func (d *Dir) otherStates(logged *savedState) (states []*savedState) {
 	isNews := func(index uint64) bool { return logged == nil || index > uint64(logged.view.Index()) }
 	if boot, err := raftlog.ReadSpare(d.Machine.FS, d.spareName()); err == nil && isNews(boot.Last()) {
 		if s, err := stateOfLog(d.spareName(), boot); err == nil {
+			states = append(states, s)
+		}
+	}
+	if m := d.succession.newest(); m != nil && isNews(m.Log.Last()) {
+		if s, err := stateOfLog(m.Spare, m.Log); err == nil {
 			states = append(states, s)
 		}
 	}
@@ -178,6 +192,11 @@ func (d *Dir) restartFrom(ctx context.Context, s *savedState, restored bool) (er
 	if err != nil {
 		return err
 	}
+	return d.replaceLog(func() error { return d.resetLog(next, s.term, s.file) })
+}
+
+// replaceLog saves the record, and calls reset while the log is closed.
+func (d *Dir) replaceLog(reset func() error) (err error) {
 	if err := d.Save(); err != nil {
 		return err
 	}
@@ -187,7 +206,7 @@ func (d *Dir) restartFrom(ctx context.Context, s *savedState, restored bool) (er
 			return err
 		}
 	}
-	if err := d.resetLog(next, s.term, s.file); err != nil {
+	if err := reset(); err != nil {
 		return err
 	}
 	d.RaftLog, d.Boot, err = raftlog.Open(d.logOptions())

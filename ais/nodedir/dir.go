@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/ais/mirror"
 	"github.com/ais/ais/ais/statecopy"
 	"github.com/ais/ais/cmap/consensus"
 	"github.com/ais/ais/cmap/raftlog"
@@ -51,6 +52,7 @@ type Dir struct {
 	Boot     *raftlog.Boot
 	Seal     *LogSeal       // nil before OpenState
 	Disks    *mountpath.Set // nil on a node that is no target
+	Mirrors  *Mirrors       // nil before OpenMirrors, and on a node that is no target
 	Restored bool           // an earlier start found that the node was restored
 	Isolated bool           // at this start, the addresses in the map and in Record.Peers may be those of an original
 	Alone    bool           // LoadToStart has found that this node is the whole of an existing cluster
@@ -66,6 +68,8 @@ type Dir struct {
 	life         atomic.Uint32  // the epoch that began while the process ran; 0: none
 	accounts     space.Accounts // of the directory and of the mountpaths
 	account      *space.Account
+	filesystem   string     // disk.Filesystem.ID of the directory, after Guard
+	succession   succession // as AwaitDrives found it
 }
 
 // Lock makes a node's directory and takes it for this process.
@@ -79,6 +83,12 @@ func Lock(c Config) (*Dir, error) {
 		return nil, lockError(c.Path, name, err)
 	}
 	return &Dir{Config: c, FS: c.Machine.FS, lock: lock}, nil
+}
+
+// WasLocked reports whether some process has taken dir for a node.
+func WasLocked(fsys disk.FS, dir string) bool {
+	_, err := fsys.Stat(filepath.Join(dir, "lock"))
+	return err == nil
 }
 
 // create makes a node's directory and those above it, so that they survive a power cut.
@@ -119,6 +129,7 @@ func (d *Dir) Guard(ctx context.Context) error {
 	if err != nil {
 		return ais.Errorf(ais.Unavailable, "dir: %w", err)
 	}
+	d.filesystem = filesystem.ID
 	d.account = d.accounts.Open(d.Machine.FS, d.Path, filesystem.ID)
 	d.FS = d.account.Guard(d.Machine.FS, "the control state", d.Log, ctx.Done())
 	if err := d.account.Salvage(ctx, filepath.Join(logDir(d.Path), "db"), 50); err != nil {
@@ -179,8 +190,11 @@ func (d *Dir) Load() (err error) {
 
 // knowsOthers reports whether the configuration or the record names a node other than this one.
 func (d *Dir) knowsOthers() bool {
-	return len(d.Join) > 0 || len(d.Bootstrap) > 1 || len(d.Record.Peers) > 0
+	return d.namesOthers() || len(d.Record.Peers) > 0
 }
+
+// namesOthers reports whether the configuration does.
+func (c *Config) namesOthers() bool { return len(c.Join) > 0 || len(c.Bootstrap) > 1 }
 
 func logDir(dir string) string { return filepath.Join(dir, "control") }
 
@@ -264,7 +278,7 @@ func (d *Dir) identifyByLogAndDisks(ctx context.Context) error {
 func (d *Dir) mountpaths() mountpath.Options {
 	return mountpath.Options{FS: d.Machine.FS, Paths: d.Mountpaths, Capacity: d.Capacity, Record: filepath.Join(d.Path, "target.json"),
 		Cluster: d.Record.Cluster, Target: d.Record.Node.Target(), Logger: d.Log,
-		AllowSharedFilesystem: d.AllowSharedFilesystem, Lock: d.Machine.Lock, Space: &d.accounts, Expendable: statecopy.Base}
+		AllowSharedFilesystem: d.AllowSharedFilesystem, Lock: d.Machine.Lock, Space: &d.accounts, Expendable: statecopy.Base, Private: mirror.HeaderBase}
 }
 
 // OpenDisks makes the mountpaths' directories, and opens them.

@@ -9,6 +9,7 @@
 //	root-key                the generated root key, if no terminal could show it
 //	control/                the control log (package raftlog)
 //	control.spare           on a node alone, the same in one file that can be copied at any time
+//	mirrored                the epoch of the last start that mirrored the directory on the mountpaths, twice
 //	origin                  JSON: what tells this directory from a copy of it
 //	ahead                   JSON: what the stores had from beyond the control state (AheadError)
 //	isolated                empty: the node was restored, and has yet to find every node of its map
@@ -20,6 +21,6 @@
 // A file that has a bad sector or does not decode is damaged. The start treats it as lost if the other nodes, the mountpaths or
 // the configuration can supply it, and otherwise fails with the remedy. No other error changes a file.
 //
-// Each file is replaced whole. A start calls Lock, CheckSecret, Guard, LoadToStart, Identify, OpenSecret, OpenState,
-// RecordSecret and BeginEpoch, in this order and from one goroutine. If it is killed after any of them, the next start succeeds.
+// Each file is replaced whole. A start calls Lock, AwaitDrives, CheckSecret, Guard, LoadToStart, Identify, OpenSecret, OpenState,
+// RecordSecret, BeginEpoch and OpenMirrors, in this order and from one goroutine. If it is killed after any of them, the next start succeeds.
 package nodedir

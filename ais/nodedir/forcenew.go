@@ -90,7 +90,10 @@ func ForceNew(ctx context.Context, c Config, snapshot string, after ais.Generati
 			return err
 		}
 	}
-	return d.resetLog(next, term, saved)
+	if err := d.resetLog(next, term, saved); err != nil {
+		return err
+	}
+	return d.writeStamp(chosenStamp)
 }
 
 // loggedPosition returns that of the log which a snapshot is about to replace. A log that is lost or damaged shows nothing.

@@ -41,6 +41,12 @@ const (
 // Origin returns what Load has found, and Original after ClaimOrigin. Any goroutine may call it.
 func (d *Dir) Origin() Origin { return Origin(d.origin.Load()) }
 
+// HasEntered reports whether a start in dir has come so far that the node was a part of its cluster.
+func HasEntered(fsys disk.FS, dir string) bool {
+	_, err := fsys.Stat(filepath.Join(dir, originBase))
+	return err == nil
+}
+
 // loadOrigin sets the origin, marked and unproven.
 func (d *Dir) loadOrigin() error {
 	name := filepath.Join(d.Path, originBase)

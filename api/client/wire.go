@@ -318,6 +318,14 @@ type Mountpath struct {
 	Slow bool `json:"slow,omitempty"`
 	// Paused: the disk is lost because it hangs or is Reopening. It returns by itself, and is not rebuilt before cluster.out_after.
 	Paused bool `json:"paused,omitempty"`
+	// Absent: the disk is lost because it was not mounted, or its device was gone.
+	Absent bool `json:"absent,omitempty"`
+	// Returns: the disk is lost, and returns by itself once it is mounted and passes its probes.
+	Returns bool `json:"returns,omitempty"`
+	// Well: the disk is lost, passes its probes again, and waits to be enabled.
+	Well bool `json:"well,omitempty"`
+	// Unadopted says why the blank disk that is mounted at the place of this lost one has not replaced it.
+	Unadopted string `json:"unadopted,omitempty"`
 	// Reopening is nil unless the disk rebuilds its index, or waits until its store can open.
 	Reopening *Reopening `json:"reopening,omitempty"`
 	// Pool is PoolMain or PoolCapacity.

@@ -51,3 +51,9 @@ const AutoPolicy = 17
 
 // SpaceNotices lets a target tell the others that space is returning to a nearly full disk, so that their writes wait too.
 const SpaceNotices = 17
+
+// Losing a drive.
+const (
+	MirroredDirectory = 17 // a sole node mirrors its directory on its mountpaths, which release 0.7.0 would let become outdated
+	ReturningDisks    = 17 // a disk that was only absent returns by itself; that needs WithheldObjects
+)

@@ -33,7 +33,7 @@
 //	DIR/control/db         Pebble (format FormatWALSyncChunks), its log synced; mode 0700
 //	DIR/control/promise    two slots, see below
 //	DIR/control/sealed     marks a sealed log
-//	DIR/control.spare      the same rows in one file, on a node alone (spare.go)
+//	DIR/control.spare      the same rows in one file, on a node alone (spare.go); mirror.go is for further ones
 //	DIR/control.aside-N  a log that was set aside, whole
 //	DIR/control.new        a log that Reset or Rewrite is making
 //	DIR/control.old        the log that Rewrite has replaced, until it is removed

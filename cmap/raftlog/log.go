@@ -74,6 +74,9 @@ type Log struct {
 	shape   shape
 	seal    Recode // nil: data is stored as it is given
 	failure error  // set once a write failed: what the disk holds is not known any more
+
+	mirror func(Change) error // nil without Mirror
+	serial uint64             // of the last Change
 }
 
 // Open reads the log in o.Dir, or makes one. It starts nothing. Errors are of kind Corrupt where the
@@ -138,9 +141,10 @@ func (l *Log) Write(b Batch) error {
 	if err := l.writeSealed(p); err != nil {
 		return l.fail(err)
 	}
-	l.updateSpare(p, l.shape.record)
+	old := l.shape.record
+	l.updateSpare(p, old)
 	l.shape = p.next
-	return nil
+	return l.mirrorBatch(p, old)
 }
 
 func (l *Log) checkUsable() error {

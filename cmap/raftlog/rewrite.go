@@ -109,7 +109,7 @@ func (l *Log) Rewrite(open, seal Recode) error {
 	if l.spare != nil {
 		l.checkSpare(l.spare.rewrite(l.store))
 	}
-	return nil
+	return l.mirrorChange(nil)
 }
 
 func (l *Log) rewrite(open, seal Recode) error {

@@ -62,19 +62,35 @@ func (l *Log) checkSpare(err error) {
 	l.logger.Warn("cannot keep a spare of the control log for now", "file", l.spare.name, "err", err)
 }
 
-func (s *spare) rewrite(from *store) error {
-	s.close()
-	all, err := from.read()
+// spareContent returns a new spare file.
+func (s *store) spareContent() (b []byte, _ error) {
+	all, err := s.read()
 	if err != nil {
-		return err
+		return nil, err
 	}
-	var b []byte
 	if all.snapshot != nil {
 		b = appendSpareRow(b, []byte(snapshotKey), all.snapshot)
 	}
 	b = appendSpareRow(b, []byte(stateKey), all.state.encode())
 	for _, e := range all.entries {
 		b = appendSpareRow(b, logKey(e.index), e.payload)
+	}
+	return b, nil
+}
+
+// spareRows returns what a batch without a snapshot adds to a spare file.
+func spareRows(p *planned) (b []byte) {
+	for _, e := range p.entries {
+		b = appendSpareRow(b, logKey(e.GetIndex()), encodeEntry(e))
+	}
+	return appendSpareRow(b, []byte(stateKey), p.next.encode())
+}
+
+func (s *spare) rewrite(from *store) error {
+	s.close()
+	b, err := from.spareContent()
+	if err != nil {
+		return err
 	}
 	if err := s.fs.WriteFileSync(s.name, b); err != nil {
 		return err
@@ -89,11 +105,7 @@ func (s *spare) rewrite(from *store) error {
 }
 
 func (s *spare) append(p *planned) error {
-	var b []byte
-	for _, e := range p.entries {
-		b = appendSpareRow(b, logKey(e.GetIndex()), encodeEntry(e))
-	}
-	b = appendSpareRow(b, []byte(stateKey), p.next.encode())
+	b := spareRows(p)
 	if _, err := s.file.WriteAt(b, s.size); err != nil {
 		return err
 	}

@@ -29,6 +29,8 @@ type Disk struct {
 	Buffered bool
 	// Opening: it is Paused until its store has opened. Advancing: that makes progress.
 	Opening, Advancing bool
+	// Returns: it is Faulty, and is to be enabled when it does well again, whatever Config.AutoEnable says.
+	Returns bool
 }
 
 // Disks are those that the checker looks after.
@@ -58,6 +60,8 @@ type Options struct {
 	Pause func(id ais.MountpathID, reason error)
 	// Stopped gets Judge.Stopped and Judge.Frozen at each step. May be nil.
 	Stopped func(stopped, frozen bool)
+	// Well gets Judge.Well for each disk at each step. May be nil.
+	Well func(id ais.MountpathID, well bool)
 	// Asleep is called when a disk has had its last probe, and so is still spinning. It must not block. May be nil.
 	Asleep func()
 }
@@ -190,6 +194,10 @@ func (c *Checker) step(ctx context.Context, raising *sync.WaitGroup, over <-chan
 		}
 		c.judge.Counted(now, d.ID, d.Activity)
 		c.judge.Pending(now, d.ID, d.OldestCall)
+		if c.opt.Well != nil {
+			c.opt.Well(d.ID, c.judge.Well(d.ID))
+		}
+		c.judge.Expects(d.ID, d.Returns)
 		c.judge.Opens(now, d.ID, d.Opening, d.Advancing)
 		if run := c.probing[d.ID]; run != nil && run.advanced() {
 			c.judge.Advanced(now, d.ID)
@@ -251,7 +259,7 @@ func (c *Checker) carryOut(ctx context.Context, raising *sync.WaitGroup, v Verdi
 		log.Error("mountpath paused: other disks stand in until it responds")
 		c.opt.Pause(v.Disk, v.Reason)
 	case Slow:
-		log.Warn("mountpath is slow: reads use other copies")
+		log.Warn("mountpath is slow")
 	case Normal:
 		log.Info("mountpath is no longer slow")
 	case Recovered:

@@ -26,8 +26,8 @@
 // finished all operations and answers three probes. If the whole process stood still, that time does not count.
 // A separate index device that hangs counts like disks that stop together.
 //
-// A disk is slow if it needs much more time for each request than its peers, however many requests wait. The checker
-// leaves it in service.
+// A disk is slow if it needs much more time for each request than its peers, however many requests wait. The time of
+// discards does not count. The checker leaves it in service.
 //
 // # Sleeping disks
 //
@@ -37,7 +37,7 @@
 // # The way back
 //
 // A disk that is out of service for a fault is probed on, at growing distances. After three good probes in a row it is
-// well, and comes back if the operator allows that. Each time that it falls within an hour of its return, it waits twice
+// well, and comes back if it is expected, or the operator allows that. Each time that it falls within an hour of its return, it waits twice
 // as long.
 //
 // # Goroutines

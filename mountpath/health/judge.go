@@ -132,6 +132,7 @@ type patient struct {
 	returned ais.Instant   // when it last came back, if it did
 	back     bool
 	told     bool // that it does well again
+	expected bool // see Disk.Returns
 }
 
 // NewJudge makes a judge that knows no disk yet.
@@ -157,6 +158,19 @@ func (j *Judge) Follow(now ais.Instant, states map[ais.MountpathID]State) {
 		}
 	}
 	slices.SortFunc(j.patients, func(a, b *patient) int { return cmp.Compare(a.id, b.id) })
+}
+
+// Expects notes Disk.Returns.
+func (j *Judge) Expects(id ais.MountpathID, returns bool) {
+	if p := j.find(id); p != nil {
+		p.expected = returns
+	}
+}
+
+// Well reports whether a disk is out of service for a fault, and has passed its probes since.
+func (j *Judge) Well(id ais.MountpathID) bool {
+	p := j.find(id)
+	return p != nil && p.told
 }
 
 func (j *Judge) find(id ais.MountpathID) *patient {
@@ -240,7 +254,7 @@ func (j *Judge) Step(now ais.Instant) (verdicts []Verdict) {
 		}
 		reason := fmt.Errorf("%d probes in a row succeeded", p.good)
 		p.good = 0
-		if j.cfg.AutoEnable {
+		if j.cfg.AutoEnable || p.expected {
 			give(p, Enable, reason)
 		} else if !p.told {
 			p.told = true

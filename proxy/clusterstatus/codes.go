@@ -38,6 +38,8 @@ const (
 	codeDiskFailed     code = "disk-failed"
 	codeDiskReadOnly   code = "disk-read-only"
 	codeDiskAbsent     code = "disk-absent"
+	codeDiskBlank      code = "disk-blank"
+	codeDiskWell       code = "disk-well"
 	codeDiskHangs      code = "disk-hangs"
 	codeDiskReopening  code = "disk-reopening"
 	codeDiskFull       code = "disk-full"
@@ -99,6 +101,7 @@ const (
 	codeVariablesDiffer code = "variables-differ"
 	codeSecretChanging  code = "secret-unconfirmed"
 	codeSecretStored    code = "secret-stored"
+	codeUnmirrored      code = "directory-unmirrored"
 	codeOwnerUnreviewed code = "owner-unreviewed"
 	codeRuleDoubtful    code = "rule-doubtful"
 	codeNoCHAP          code = "no-chap"
@@ -163,6 +166,8 @@ var kinds = []kind{
 	{code: codeDiskFailed, severity: warning, title: "A disk has failed", degrades: true, private: true, causes: absence},
 	{code: codeDiskReadOnly, severity: warning, title: "A disk has turned read-only", degrades: true, private: true, causes: absence},
 	{code: codeDiskAbsent, severity: warning, title: "A disk is not mounted", degrades: true, private: true, causes: absence},
+	{code: codeDiskBlank, severity: warning, title: "A blank disk is not in service", degrades: true, private: true, causes: absence},
+	{code: codeDiskWell, severity: warning, title: "A lost disk works again", degrades: true, private: true, causes: absence},
 	{code: codeDiskHangs, severity: warning, title: "A disk hangs", degrades: true, private: true, causes: absence},
 	{code: codeDiskReopening, severity: warning, title: "A disk is being opened again", degrades: true, private: true, causes: absence},
 	{code: codeDiskFull, severity: critical, title: "A disk is full", degrades: true, private: true, causes: fullness},
@@ -224,6 +229,7 @@ var kinds = []kind{
 	{code: codeVariablesDiffer, severity: warning, title: "The variables of some hosts differ", private: true},
 	{code: codeSecretChanging, severity: warning, title: "The cluster secret is not confirmed on all nodes"},
 	{code: codeSecretStored, severity: info, title: "The cluster secret is stored beside the data", private: true},
+	{code: codeUnmirrored, severity: info, title: "The node's directory is the only copy", private: true},
 	{code: codeOwnerUnreviewed, severity: warning, title: "Some owners have access that no policy gives them", private: true},
 	{code: codeRuleDoubtful, severity: warning, title: "A policy or lifecycle rule is partly without effect", private: true},
 	{code: codeNoCHAP, severity: info, title: "Any host can use a block device", private: true},

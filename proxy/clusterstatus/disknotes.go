@@ -100,7 +100,7 @@ func (d disk) withheldNote() note {
 }
 
 // isAbsent reports whether a lost disk has not failed, but is not where it should be.
-func (d disk) isAbsent() bool { return strings.Contains(d.Error, "is its disk mounted?") }
+func (d disk) isAbsent() bool { return d.Absent || strings.Contains(d.Error, "is its disk mounted?") }
 
 func (d disk) isReadOnly() bool {
 	return d.Mount != nil && d.Mount.ReadOnly || strings.Contains(d.Error, "read-only file system")
@@ -120,6 +120,15 @@ func (d disk) outageNote() note {
 	case d.Paused:
 		n = d.note(codeDiskHangs, "is paused: it hangs").and("It returns by itself if it responds within cluster.out_after, and is rebuilt otherwise").
 			step("Check the disk and its cable", "")
+	case d.Unadopted != "":
+		return d.note(codeDiskBlank, "is lost, and the blank disk at its place is not adopted: %s", d.Unadopted).
+			step("If the old disk is only not mounted, mount it", "").
+			step("Otherwise correct that cause, or put the blank disk into service", d.command("replace"))
+	case d.Well && !d.Returns:
+		return d.note(codeDiskWell, "is lost, but passes its probes again").step("If you trust the disk, put it back into service", d.command("enable"))
+	case d.isAbsent() && d.Returns:
+		n = d.lostNote(codeDiskAbsent).step("Mount the disk on that node. It then returns by itself, after about a minute", "").
+			step("If it is gone for good, mount a blank disk at the same path, which the node adopts", "")
 	case d.isAbsent():
 		n = d.lostNote(codeDiskAbsent).step("Mount the disk on that node", "").step("Then put it back into service", d.command("enable"))
 	case d.isReadOnly():
@@ -129,7 +138,7 @@ func (d disk) outageNote() note {
 	default:
 		n = d.lostNote(codeDiskFailed).
 			step("Wait until nothing depends on the disk", fmt.Sprintf("ais cluster ok-to-stop %s --mountpath %s --destroy --wait", d.node, shellWord(d.Path))).
-			step("Then swap it, mount the new disk at the same path, and put that into service", d.command("replace")).
+			step("Then mount a new disk at the same path. Unless the node adopts it, put it into service", d.command("replace")).
 			step("If only a cable was loose, mount the filesystem again instead, and put the disk back into service", d.command("enable"))
 	}
 	if d.Mount != nil {

@@ -22,6 +22,9 @@ func TestEachFaultOfADiskHasItsSteps(t *testing.T) {
 		{api.Mountpath{State: api.StateLost, Paused: true}, codeDiskHangs, "It returns by itself"},
 		{api.Mountpath{State: api.StateLost, Paused: true, Reopening: rebuilding}, codeDiskReopening, "index, 42 % done (bad sector)"},
 		{api.Mountpath{State: api.StateLost, Error: "it has no identity file; is its disk mounted?"}, codeDiskAbsent, "Mount the disk"},
+		{api.Mountpath{State: api.StateLost, Absent: true, Returns: true}, codeDiskAbsent, "returns by itself"},
+		{api.Mountpath{State: api.StateLost, Absent: true, Unadopted: "it is a bind mount"}, codeDiskBlank, "mountpath replace"},
+		{api.Mountpath{State: api.StateLost, Error: "input/output error", Well: true}, codeDiskWell, "mountpath enable"},
 		{api.Mountpath{State: api.StateLost, Error: "input/output error\nlock: again", Mount: mounted}, codeDiskFailed,
 			"is lost: input/output error. Its device is /dev/sdb"},
 		{api.Mountpath{State: api.StateLost, Error: "input/output error", Mount: readOnly}, codeDiskReadOnly,
@@ -34,8 +37,8 @@ func TestEachFaultOfADiskHasItsSteps(t *testing.T) {
 		if len(notes) != 1 || notes[0].code != c.code || !strings.Contains(got, c.want) {
 			t.Errorf("%+v: got %q, want one note %s with %q", c.disk, got, c.code, c.want)
 		}
-		if replaces := strings.Contains(got, "mountpath replace"); replaces != (c.code == codeDiskFailed) {
-			t.Errorf("%s: got %q, but only a failed disk is to be replaced", c.code, got)
+		if replaces := strings.Contains(got, "mountpath replace"); replaces != (c.code == codeDiskFailed || c.code == codeDiskBlank) {
+			t.Errorf("%s: got %q, but only a failed disk is to be replaced, or one with a blank disk at its place", c.code, got)
 		}
 	}
 }

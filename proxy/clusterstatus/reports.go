@@ -42,6 +42,10 @@ type NodeReport struct {
 	CopiesSecret bool `json:"copies_secret,omitempty"`
 	// Line is nil unless the node is an 'ais server'.
 	Line *LineReport `json:"line,omitempty"`
+	// Only the directory Dir of a sole node with several disks has the generated cluster secret, or the newest control state.
+	UnmirroredSecret bool   `json:"unmirrored_secret,omitempty"`
+	UnmirroredState  bool   `json:"unmirrored_state,omitempty"`
+	Dir              string `json:"dir,omitempty"`
 }
 
 // CaughtUpWith reports whether a target has nothing to backfill under a map version.

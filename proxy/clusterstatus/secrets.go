@@ -85,3 +85,19 @@ func storedSecretNotes(nodes []surveyed, keys []keyring.Finding) []note {
 	return []note{codeSecretStored.note(ofCluster, "the configured secret is also stored beside the data, on %s (%.200s)", plural.Of(len(ids), "node"), strings.Join(ids, " ")).
 		step("If the configuration has it from elsewhere, back up and remove DIR/secret* on each, and restart it", "")}
 }
+
+// unmirroredNotes says what a sole node would lose with the disk of its directory, whatever its buckets tolerate.
+func unmirroredNotes(nodes []surveyed) (notes []note) {
+	for _, n := range nodes {
+		r := n.report
+		if r != nil && r.UnmirroredSecret {
+			notes = append(notes, codeUnmirrored.note(ofNode(n.ID), "%s has the only copy of the generated cluster secret, which users' keys and encrypted objects need", r.Dir).
+				step("Back up the file secret in that directory", ""))
+		}
+		if r != nil && r.UnmirroredState {
+			notes = append(notes, codeUnmirrored.note(ofNode(n.ID), "%s has the only copy of the newest users, keys and buckets", r.Dir).
+				step("Finalize the upgrade, start the other nodes of the configuration, or free space on the disks", ""))
+		}
+	}
+	return notes
+}

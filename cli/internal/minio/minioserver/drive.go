@@ -34,7 +34,7 @@ func (s *Server) readDrives(ctx context.Context, root string) error {
 		return err
 	}
 	drives := lookAtAll(ctx, paths)
-	chosen := home(drives)
+	chosen := workingHome(ctx, drives, failsWrites)
 	s.Dir = chosen.path
 	s.Drives = paths
 	s.Node["dir"] = filepath.Join(s.Dir, StateFolder)

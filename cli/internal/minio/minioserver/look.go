@@ -30,6 +30,7 @@ type drive struct {
 	err        error          // it cannot be read, so the other fields may lack something
 	misuse     error          // it can be no drive
 	hasRecord  bool           // StateFolder has a node's record, perhaps a damaged one
+	entered    bool           // see nodedir.HasEntered
 	record     nodedir.Record // zero if that is damaged
 	mountpaths []mountpath.Description
 	ofMinIO    bool
@@ -83,6 +84,7 @@ func lookAt(path string) drive {
 	switch _, err := os.Stat(filepath.Join(state, "node.json")); {
 	case err == nil, d.err == nil && errors.Is(err, fs.ErrPermission):
 		d.hasRecord = true
+		d.entered = nodedir.HasEntered(disk.OS(), state)
 		d.record, _ = nodedir.ReadRecord(disk.OS(), state) // the node deals with damage, and with another owner
 	case !errors.Is(err, fs.ErrNotExist):
 		d.err = err

@@ -1,0 +1,46 @@
+package diskservice
+
+import (
+	"testing"
+	"time"
+)
+
+func TestOnlyAnAbsentDiskReturnsByItself(t *testing.T) {
+	const device = "/dev/sdb"
+	begin := time.Unix(1e9, 0)
+	for name, c := range map[string]struct {
+		failed, later sighting
+		after         time.Duration
+		want          bool
+	}{
+		"unmounted":           {sighting{absent: true, device: device}, sighting{absent: true, device: device}, time.Hour, true},
+		"unplugged":           {sighting{device: device}, sighting{}, time.Second, true},
+		"faulty":              {sighting{device: device}, sighting{device: device}, time.Second, false},
+		"faulty, then pulled": {sighting{device: device}, sighting{}, time.Minute, false},
+	} {
+		var disk comeback
+		disk.see(begin, sighting{serves: true, device: device})
+		disk.see(begin, c.failed)
+		disk.see(begin.Add(c.after), c.later)
+		if got := disk.mayReturn(begin.Add(c.after)); got != c.want {
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
+	}
+}
+
+func TestADiskReturnsFiveTimesADay(t *testing.T) {
+	begin := time.Unix(1e9, 0)
+	var disk comeback
+	for hour := range 25 {
+		now := begin.Add(time.Duration(hour) * time.Hour)
+		disk.see(now, sighting{absent: true})
+		got := disk.mayReturn(now)
+		if want := hour < 5 || hour == 24; got != want {
+			t.Fatalf("hour %d: got %t, want %t", hour, got, want)
+		}
+		if got {
+			disk.countReturn(now)
+			disk.see(now, sighting{serves: true})
+		}
+	}
+}
