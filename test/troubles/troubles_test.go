@@ -129,12 +129,17 @@ func (c *cluster) awaitGolden(file string) {
 
 var (
 	verdictLines = regexp.MustCompile(`(?m)^(cluster|health|note) .*\n(  .*\n)*`)
+	wrapped      = regexp.MustCompile(`(?m)^note .*(\n {9}.*)*`)
+	firstError   = regexp.MustCompile(`is lost: .*input/output error`)
+	firstSign    = regexp.MustCompile(`its process has ended or cannot be reached|not responding, and its lease expired`)
+	witnesses    = regexp.MustCompile(`from (HOST\d \(node ID\d\)(?:, )?)+ (to \S+ \(node ID\d\) is broken: connections are refused)`)
 	clusterID    = regexp.MustCompile(`^cluster  \S+`)
 	date         = regexp.MustCompile(`\d{4}-\d\d-\d\d`)
 	timeOfDay    = regexp.MustCompile(`\d\d:\d\d:\d\d`)
 )
 
-// verdict returns the state, the health and the notes of 'ais show cluster', without what differs between runs.
+// verdict returns the state, the health and the notes of 'ais show cluster', without what differs between runs:
+// names, times, and which call or node has noticed the fault first.
 func (c *cluster) verdict() string {
 	out, ok := c.ais("ais show cluster")
 	if !ok {
@@ -144,6 +149,10 @@ func (c *cluster) verdict() string {
 	for i, h := range c.hosts {
 		text = strings.NewReplacer(h.id, fmt.Sprint("ID", i+1), h.IP().String(), fmt.Sprint("HOST", i+1)).Replace(text)
 	}
+	text = wrapped.ReplaceAllStringFunc(text, func(note string) string { return strings.ReplaceAll(note, "\n         ", " ") })
+	text = firstError.ReplaceAllString(text, "is lost: ERROR")
+	text = firstSign.ReplaceAllString(text, "REASON")
+	text = witnesses.ReplaceAllString(text, "from HOSTS $2")
 	text = clusterID.ReplaceAllString(text, "cluster  ID")
 	return timeOfDay.ReplaceAllString(date.ReplaceAllString(text, "DATE"), "TIME")
 }
