@@ -79,7 +79,10 @@ func replaceDisk(c *cluster) {
 	h := c.hosts[2]
 	h.disks[1] = simulated.NewDisk(h.disks[1].Dir(), diskBytes)
 	h.Plug(h.disks[1])
-	c.run(commands[1])
+	c.await(commands[1], func() (string, bool) {
+		out, ok := c.ais(commands[1])
+		return out, ok || strings.Contains(out, "is enabled") // the node has adopted it first
+	})
 }
 
 func fillUp(c *cluster) {
