@@ -45,6 +45,9 @@ NODES ?= 5
 CLIENTS ?= 16
 NEMESES ?= all
 DISK_SIZE ?= 256MiB
+# JOURNAL is the directory of `make search`. With PART, such as 2/4, it plays only the second of every four seeds.
+JOURNAL ?= bin/search
+PART ?=
 # BENCH is what `make bench` hands to `ais bench suite`, or with the kind cluster to `ais bench cluster`.
 BENCH ?=
 # COMPARE is what `make compare` hands to `ais bench compare`.
@@ -128,10 +131,18 @@ integration: ## run integration TESTS at the full size, such as Cluster, Kill, C
 
 .PHONY: scenarios
 scenarios: ## run whole nodes in memory under faults, as CI does, or search from SEED on; COUNT, FAULTS, ORDER, ORDERS, TRACE
-	@flags=$$(go run ./test/overlay bin/_overlay miniature,simulation); \
-	AIS_SEED=$(if $(filter file,$(origin SEED)),,$(SEED)) AIS_COUNT=$(COUNT) AIS_FAULTS=$(FAULTS) \
+	@AIS_SEED=$(given_seed) AIS_COUNT=$(COUNT) AIS_FAULTS=$(FAULTS) \
 	AIS_ORDER=$(ORDER) AIS_ORDERS=$(ORDERS) AIS_TRACE='$(TRACE)' \
-		go test $$flags -ldflags=-checklinkname=0 -vet=off -count=1 -timeout 12h -v -run '^TestSimulat' ./cli/thrash
+		$(simulate) -count=1 -timeout 12h -v -run '^TestSimulat' ./cli/thrash
+
+simulate = go test $$(go run ./test/overlay bin/_overlay miniature,simulation) -ldflags=-checklinkname=0 -vet=off
+given_seed = $(if $(filter file,$(origin SEED)),,$(SEED))
+
+.PHONY: search
+search: ## play fresh scenarios until Ctrl-C, and continue where the last search in JOURNAL ended; PART, SEED, COUNT
+	@$(simulate) -c -o bin/_search.test ./cli/thrash
+	@cd cli/thrash && AIS_SEARCH='$(JOURNAL)' AIS_PART=$(PART) AIS_SEED=$(given_seed) AIS_COUNT=$(COUNT) \
+		exec ../../bin/_search.test -test.run '^TestSimulatedSearch$$' -test.timeout 0
 
 .PHONY: sim
 sim: ## check a model that repeats exactly; KIND: control (SEEDS), jobs, replication (FAULTS), store

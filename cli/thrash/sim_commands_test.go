@@ -158,7 +158,7 @@ func (f *fault) anyBucket() string {
 func (f *fault) changePolicy() bool {
 	f.exposure.changes++
 	bucket := f.anyBucket()
-	policy := oneOf(f.random, f.shape.policies()...)
+	policy := f.shape.drawPolicy(f.random)
 	f.say("%s gets the policy %s", bucket, policy)
 	if len(f.outages()) > 0 { // they were allowed under the old policy
 		f.exposure.exceed()

@@ -8,10 +8,7 @@ import (
 	"time"
 )
 
-const (
-	stepsDrawn = 180
-	hour       = 3600 // an out_after that no fault reaches
-)
+const hour = 3600 // an out_after that no fault reaches
 
 func oneOf[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
 
@@ -27,8 +24,9 @@ func drawSchedule(seed uint64) schedule {
 	urn := drawKinds(random, s.shape)
 	victim := random.IntN(s.shape.nodes)
 	overlapMax := oneOf(random, 2, 3, 4) // faults that last at the same time
+	steps := oneOf(random, 45, 45, 90, 180)
 	var lasting []int
-	for label := 1; label <= stepsDrawn; label++ {
+	for label := 1; label <= steps; label++ {
 		a := action{label: label, pause: drawPause(random)}
 		if random.IntN(overlapMax) < len(lasting) {
 			i := random.IntN(len(lasting))
@@ -51,7 +49,7 @@ func drawSchedule(seed uint64) schedule {
 		}
 		s.steps = append(s.steps, a)
 	}
-	if seed%4 == 0 {
+	if random.IntN(4) == 0 {
 		return s.withUndo()
 	}
 	return s
@@ -64,15 +62,30 @@ func drawShape(random *rand.Rand, seed uint64) shape {
 		c.disks++
 	}
 	c.policy = oneOf(random, append(c.policies(), "copies=1")...)
+	if random.IntN(3) > 0 {
+		c.policy = policyAuto
+	}
+	if c.policy == policyAuto && c.nodes == 1 {
+		c.disks = oneOf(random, 3, 4, 4, 5, 6)
+	}
 	if c.nodes == 3 && c.disks == 2 && random.IntN(5) == 0 {
 		c.filled = 50
 	}
 	if random.IntN(3) == 0 {
-		c.versions = oneOf(random, c.policies()...)
+		c.versions = c.drawPolicy(random)
 	}
-	c.pooled = c.allowsPools() && seed%3 == 0
-	c.compressed = seed%2 == 1
+	c.pooled = c.allowsPools() && random.IntN(3) == 0
+	c.compressed = random.IntN(2) == 0
+	c.zoned = c.nodes >= zoneCount && random.IntN(6) == 0
 	return c
+}
+
+// drawPolicy returns the policy of another bucket, or a new one. A scenario that begins with auto mostly keeps to it.
+func (c shape) drawPolicy(random *rand.Rand) string {
+	if c.policy == policyAuto && random.IntN(3) > 0 {
+		return policyAuto
+	}
+	return oneOf(random, c.policies()...)
 }
 
 // policies returns those that the cluster can follow, the common ones repeatedly.
@@ -87,18 +100,27 @@ func (c shape) policies() []string {
 	return all
 }
 
-// drawKinds returns the checks and a half or a quarter of the kinds of faults, each as often as its weight says.
+// drawKinds returns the checks, and a half, a quarter or three of the kinds of faults, each as often as its weight says.
 func drawKinds(random *rand.Rand, c shape) (urn []stepKind) {
 	needPeers := []string{nemesisPartition, nemesisLossy, "clock", nemesisTruncate, nemesisRollback, nemesisLose, nemesisJoin, nemesisMaintenance, nemesisPrimary, "absence",
 		"isolate", kindSplit, "lasting"}
-	oneIn := oneOf(random, 2, 2, 4)
+	var checks, faults []stepKind
 	for _, k := range stepKinds() {
-		if k.weight == 0 || c.nodes == 1 && slices.Contains(needPeers, k.name) {
-			continue
+		switch {
+		case k.weight == 0, c.nodes == 1 && slices.Contains(needPeers, k.name):
+		case k.class == classCheck:
+			checks = append(checks, k)
+		default:
+			faults = append(faults, k)
 		}
-		if k.class == classCheck || random.IntN(oneIn) == 0 {
-			urn = append(urn, slices.Repeat([]stepKind{k}, k.weight)...)
-		}
+	}
+	random.Shuffle(len(faults), func(i, j int) { faults[i], faults[j] = faults[j], faults[i] })
+	faults = faults[:oneOf(random, len(faults)/2, len(faults)/2, len(faults)/4, 3)]
+	if c.policy == policyAuto && random.IntN(2) == 0 { // these change its code
+		faults = append(faults, *kindNamed("attach"), *kindNamed("drain"), *kindNamed(nemesisJoin))
+	}
+	for _, k := range slices.Concat(checks, faults) {
+		urn = append(urn, slices.Repeat([]stepKind{k}, k.weight)...)
 	}
 	return urn
 }

@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"runtime"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -45,22 +46,29 @@ func reportFailure(t *testing.T, s scenario, o order, failed result) {
 	}
 	t.Errorf("%s: %s\n%sThe log is in %s.\n%s", s.name, failed.Failure, eventsOf(failed), dir, howToRepeat(t, source, o))
 
+	short, o, failed := shortenFailure(t.Context(), t, s.schedule, o, failed)
+	if len(short.steps) < len(s.steps) {
+		source = keepSchedule(t, dir, "short", short, failed)
+		t.Logf("%s, shortened: %s\n%v%s", s.name, failed.Failure, short, howToRepeat(t, source, o))
+	}
+}
+
+// shortenFailure returns the shortest schedule that fails in the same way within the time limit, with its order and result.
+func shortenFailure(ctx context.Context, t *testing.T, s schedule, o order, failed result) (schedule, order, result) {
 	limit := time.Duration(number(t, "AIS_SHORTEN", 0, shortenSeconds)) * time.Second
-	search, cancel := context.WithTimeout(t.Context(), limit)
+	search, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	kind := regexp.MustCompile(`^[^:]*(: waited [^:]*)?`).FindString(failed.Failure)
-	short, o := shorten(search, s.schedule, o, func(s schedule, o order) bool {
-		r := playApart(t.Context(), s, o)
-		same := strings.HasPrefix(r.Failure, kind)
+	s.steps = s.steps[:len(s.steps)-failed.StepsLeft]
+	s, o = shorten(search, s, o, func(s schedule, o order) bool {
+		r := playApart(ctx, s, o)
+		same := strings.HasPrefix(r.Failure, kind) && ctx.Err() == nil && !interrupted(r)
 		if same {
 			failed = r
 		}
 		return same
 	})
-	if len(short.steps) < len(s.steps) {
-		source = keepSchedule(t, dir, "short", short, failed)
-		t.Logf("%s, shortened: %s\n%v%s", s.name, failed.Failure, short, howToRepeat(t, source, o))
-	}
+	return s, o, failed
 }
 
 // keepSchedule writes a schedule beside its log, and returns the argument of `make scenarios` that selects it.
@@ -81,12 +89,17 @@ func howToRepeat(t *testing.T, source string, o order) string {
 	if !simulated.Replays {
 		return "This build does not replay exactly, so it may take several tries to repeat the failure:\n" + command
 	}
-	code := "the same sources"
-	if commit, err := exec.CommandContext(t.Context(), "git", "describe", "--always", "--dirty", "--exclude=*").Output(); err == nil {
-		code = "commit " + strings.TrimSpace(string(commit))
-	}
-	return fmt.Sprintf("With %s and %s on %s, this repeats the failure:\n%s", code, runtime.Version(), runtime.GOARCH, command)
+	return fmt.Sprintf("With %s and %s on %s, this repeats the failure:\n%s", builtFrom(), runtime.Version(), runtime.GOARCH, command)
 }
+
+// builtFrom names the sources. Call it early, because they may change during a long run.
+var builtFrom = sync.OnceValue(func() string {
+	commit, err := exec.Command("git", "describe", "--always", "--dirty", "--exclude=*").Output()
+	if err != nil {
+		return "the same sources"
+	}
+	return "commit " + strings.TrimSpace(string(commit))
+})
 
 // shellWord quotes a text if a shell would split or expand it.
 func shellWord(text string) string {

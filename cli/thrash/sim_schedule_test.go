@@ -5,6 +5,7 @@ package thrash
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 )
@@ -33,6 +34,17 @@ type shape struct {
 	compressed bool   // its buckets are
 }
 
+// switches says which features a scenario has, by the names in the report of a search.
+func (c shape) switches() map[string]bool {
+	return map[string]bool{"auto": c.policy == policyAuto, "sole": c.nodes == 1, "versions": c.versions != "none", "filled": c.filled > 0,
+		"feed": c.feed, "pooled": c.pooled, "undo": c.undo, "zoned": c.zoned, "compressed": c.compressed}
+}
+
+func (c shape) features() []string {
+	switches := c.switches()
+	return slices.DeleteFunc(sortedKeys(switches), func(name string) bool { return !switches[name] })
+}
+
 // action is one step. Most start a fault, which lasts until the step "end" with the same label.
 type action struct {
 	label      int
@@ -47,6 +59,8 @@ const (
 	actionFormat = "%d %s node=%d disk=%d variant=%d then %s"
 	endFormat    = "%d end then %s"
 	kindEnd      = "end"
+
+	policyAuto = "auto"
 
 	compressedSuffix = " compressed"
 )

@@ -54,6 +54,7 @@ type world struct {
 	hasty        []*worker // give up soon, so that the scenario goes on
 	paused       bool      // the steady clients are
 	blind        bool      // a node may serve old values, so nothing must be read
+	stepsLeft    int       // after a violation
 	tries        int       // of all polls
 	coldBatches  int
 	bulkObjects  int
@@ -120,8 +121,9 @@ func (w *world) play(steps []action) {
 	for i := range 2 {
 		clients.Go(func() { w.sendSteadily(load, i+1) })
 	}
-	for _, a := range steps {
+	for i, a := range steps {
 		if w.failed() {
+			w.stepsLeft = len(steps) - i
 			return
 		}
 		w.perform(a)
