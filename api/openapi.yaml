@@ -1881,7 +1881,9 @@ paths:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/ImportLedger"}}}
       responses:
-        "204": {description: The entries are stored.}
+        "200":
+          description: The entries of the request, which are now stored.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ImportLedger"}}}
         default: {$ref: "#/components/responses/Error"}
   /v1/remotes/{remote}/settings:
     parameters:

@@ -90,7 +90,7 @@ func (s RemoteServer) ImportLedger(ctx context.Context) (*ImportLedger, error) {
 
 // ChangeImportLedger replaces some entries of the ledger. An empty value removes one.
 func (s RemoteServer) ChangeImportLedger(ctx context.Context, change ImportLedger) error {
-	return s.Client.json(ctx, http.MethodPatch, "/v1/remotes/"+url.PathEscape(s.Remote)+"/ledger", nil, change, nil)
+	return s.Client.json(ctx, http.MethodPatch, "/v1/remotes/"+url.PathEscape(s.Remote)+"/ledger", nil, change, new(ImportLedger))
 }
 
 func (s RemoteServer) get(ctx context.Context, path string, query url.Values, out any) error {

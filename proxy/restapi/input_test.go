@@ -91,12 +91,13 @@ func TestEmptyPatchChangesNothing(t *testing.T) {
 		{"POST", "/v1/users", `{"name": "alice", "access_key": "ALICEKEY", "secret_key": "alice-secret-key"}`},
 		{"PATCH", "/v1/keys/ALICEKEY", `{"disabled": true}`},
 		{"POST", "/v1/devices", `{"name": "vm", "size": 512}`},
+		{"POST", "/v1/remotes", remoteBody + "}"},
 	} {
 		if status, _, body := s.raw(t, step[0], step[1], step[2], nil); status >= 300 {
 			t.Fatalf("%v: got %d %s", step, status, body)
 		}
 	}
-	names := strings.NewReplacer("{device}", "vm", "{node}", node, "{bucket}", "bucket", "{user}", "alice", "{key}", "ALICEKEY")
+	names := strings.NewReplacer("{device}", "vm", "{node}", node, "{bucket}", "bucket", "{user}", "alice", "{key}", "ALICEKEY", "{remote}", "old")
 	for _, route := range append(restapi.Routes(), "PATCH /v1/users/root") {
 		method, path, _ := strings.Cut(route, " ")
 		if method != http.MethodPatch {

@@ -162,5 +162,14 @@ func (h *Handler) changeImportLedger(w http.ResponseWriter, r *http.Request) err
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
-	return h.drop(w, r, control.ImportNote{Remote: chi.URLParam(r, "remote"), Entries: in.Entries})
+	remote, err := h.config.State.View().Remote(chi.URLParam(r, "remote"))
+	if err != nil {
+		return err
+	}
+	if len(in.Entries) > 0 {
+		if err := h.propose(r, control.ImportNote{Remote: remote.Name, Entries: in.Entries}); err != nil {
+			return err
+		}
+	}
+	return answer(w, http.StatusOK, in)
 }

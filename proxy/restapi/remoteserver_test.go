@@ -56,5 +56,11 @@ func visitRemoteServer(t *testing.T, s *service) {
 			t.Errorf("%s: got %d %s, want %q", path, status, body, want)
 		}
 	}
+	s.exchange(t, "PATCH /v1/remotes/small/ledger", `{"entries":{"user ann":"1 2","user bob":"3 4"}}`, 200, "")
+	s.exchange(t, "PATCH /v1/remotes/small/ledger", `{"entries":{"user ann":""}}`, 200, "")
+	s.exchange(t, "GET /v1/remotes/small/ledger", "", 200, `{"entries":{"user bob":"3 4"}}`)
 	s.raw(t, "DELETE", "/v1/remotes/small", "", nil)
+	if ledger := s.state.View().ImportLedger("small"); ledger != nil {
+		t.Errorf("a removed remote has the ledger %v", ledger)
+	}
 }
