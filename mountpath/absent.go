@@ -27,6 +27,9 @@ func (p *Path) Absent() bool {
 // DeviceName returns the name of the block device on which the mountpath was opened, or "" if the kernel has none now.
 func (p *Path) DeviceName() string { return disk.DeviceName(p.probeFS, p.device.Load()) }
 
+// Mount returns the mount of the device on which the mountpath was opened, if that is still mounted there.
+func (p *Path) Mount() (disk.Mount, bool) { return disk.MountOf(p.probeFS, p.Dir, p.device.Load()) }
+
 // markIfAbsent marks the reason why a member that was not found does not serve, unless its place cannot be read.
 func markIfAbsent(reason error, r memberRecord, found []*finding) error {
 	if slices.ContainsFunc(found, func(f *finding) bool { return f.dir == r.Path && f.err != nil }) {

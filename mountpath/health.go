@@ -35,6 +35,3 @@ func (p *Path) Slow() bool { return p.slow.Load() && p.Err() == nil }
 
 // SetSlow sets what Slow reports while the mountpath is in service, also after it has returned.
 func (p *Path) SetSlow(slow bool) { p.slow.Store(slow) }
-
-// Device returns the device number that the disk had when it was last opened, or 0.
-func (p *Path) Device() uint64 { return p.device.Load() }

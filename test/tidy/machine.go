@@ -47,7 +47,6 @@ var machineExceptions = map[string]string{
 	"internal/textfile":                  operatorsFile,
 	"internal/userinput":                 operatorsFile,
 	"internal/resources/memory.go":       kernelFigure,
-	"ais/diskservice/mount.go":           kernelFigure,
 	"ais/nodedir/owner.go":               "it changes the user of an offline command",
 }
 
