@@ -3919,6 +3919,7 @@ components:
         absent: {type: boolean, description: "The disk is lost because it was not mounted, or its device was gone."}
         returns: {type: boolean, description: "The disk is lost, and returns by itself once it is mounted and passes its probes."}
         well: {type: boolean, description: "The disk is lost, passes its probes again, and waits to be enabled."}
+        adopted: {type: boolean, description: "The disk was blank, and the node has put it in the place of a lost one within the last hour."}
         unadopted: {type: string, description: "Why the blank disk that is mounted at the place of this lost one has not replaced it."}
         reopening: {$ref: "#/components/schemas/Reopening"}
         pool: {type: string, enum: [main, capacity]}

@@ -19,7 +19,8 @@ func newMountpathReplace(s Surroundings, g *globals) *cobra.Command {
 		Short: "Replace a lost or disabled disk by a new one at the same path",
 		Long: `Remove the lost or disabled disk at PATH from the node's list, and attach the new disk that is mounted there
 to the same pool. Format and mount the new disk first, and make it writable for the node's user. To replace a disk
-that still works, disable it and run 'ais wait resilver' before you unmount it.
+that still works, disable it and run 'ais wait resilver' before you unmount it. If the node has just adopted
+the new disk by itself, the command succeeds and changes nothing.
 
 If the old disk may hold the only copy of some objects, the command shows what is at risk and needs --force.`,
 		Example: "  ais storage mountpath replace 1a2b /srv/ais/disk2",
@@ -61,6 +62,9 @@ func replaceMountpath(ctx context.Context, r *remote, n *api.Node, name string, 
 		return "", nil, ais.Errorf(ais.NotFound, "node %s has no mountpath %q; 'ais storage mountpath attach' adds a disk at a new path", n.ID, name)
 	}
 	old := all[i]
+	if old.Adopted { // the node has been quicker
+		return old.Path, all, nil
+	}
 	if old.State != "lost" && old.State != "disabled" {
 		return "", nil, ais.Errorf(ais.Precondition, "mountpath %s is %s: only a lost or disabled disk can be replaced; "+
 			"run 'ais storage mountpath disable' and 'ais wait resilver' first", old.Path, old.State)

@@ -21,6 +21,8 @@ const (
 	blankEvery = 2 * time.Second
 	// A replacement that was refused is checked again after a pause that doubles up to adoptPauseMax. The check asks all nodes.
 	adoptPauseMax = time.Minute
+	// adoptedFor is how long an operator's order to replace the disk is taken to mean what the node has done by itself.
+	adoptedFor = time.Hour
 )
 
 // CheckForget returns the order that takes a lost disk of this node off its list, unless that needs force.
@@ -96,15 +98,19 @@ func (s *Service) adopt(ctx context.Context, t *target.Target, p *mountpath.Path
 	if err := s.checkRoom(ctx, attach); err != nil {
 		return err
 	}
-	attach.Force = true                                                                                  // that is all which it lifts
-	if blank := s.blankDiskAt(p); blank == nil || blank.Obstacle != nil || p.State() != mountpath.Lost { // the checks take time
+	attach.Force = true // it lifts only that check
+
+	blank := s.blankDiskAt(p) // again, because the checks take time
+	if blank == nil || blank.Obstacle != nil || p.State() != mountpath.Lost {
 		return errors.New("the disk has changed meanwhile")
 	}
 	ctx = context.WithoutCancel(ctx)
 	if err := s.carryOut(ctx, t, &mountpathOrder{order.Verb, order.Change}); err != nil {
 		return err
 	}
+	s.adopted.Store(p.Dir, time.Now())
 	if err := s.carryOut(ctx, t, &mountpathOrder{api.AttachMountpath, attach}); err != nil {
+		s.adopted.Delete(p.Dir)
 		s.Log.Error("a lost disk is removed, but the blank one at its place is not attached: correct the cause, and run 'ais storage mountpath attach'",
 			"mountpath", p.Dir, "err", err)
 		return nil

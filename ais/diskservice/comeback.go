@@ -105,6 +105,9 @@ func (s *Service) reportComeback(p *mountpath.Path, m *api.Mountpath) {
 		m.Absent = failed && c.absent
 		m.Well = failed && c.well
 	})
+	if at, ok := s.adopted.Load(p.Dir); ok {
+		m.Adopted = m.State == api.StateEnabled && time.Since(at.(time.Time)) < adoptedFor
+	}
 	if why, ok := s.blanks.Load(p); ok && failed {
 		m.Unadopted = why.(string)
 	}

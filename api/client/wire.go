@@ -324,6 +324,8 @@ type Mountpath struct {
 	Returns bool `json:"returns,omitempty"`
 	// Well: the disk is lost, passes its probes again, and waits to be enabled.
 	Well bool `json:"well,omitempty"`
+	// Adopted: the disk was blank, and the node has put it in the place of a lost one within the last hour.
+	Adopted bool `json:"adopted,omitempty"`
 	// Unadopted says why the blank disk that is mounted at the place of this lost one has not replaced it.
 	Unadopted string `json:"unadopted,omitempty"`
 	// Reopening is nil unless the disk rebuilds its index, or waits until its store can open.

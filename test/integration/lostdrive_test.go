@@ -52,6 +52,9 @@ func TestEachDriveIsReplacedInTurn(t *testing.T) {
 		importOK(t, syscall.Mount("tmpfs", drive, "tmpfs", 0, fmt.Sprint("size=", driveBytes)))
 
 		awaitReplacement(t, n, old)
+		state, err := cluster(t.Context(), n)
+		importOK(t, err)
+		wantCLI(t, n, "is enabled", "storage", "mountpath", "replace", state.Nodes[0].ID, old.Path) // a script may still do that
 		for j := range i + 1 {
 			if got := c.must(t, call{method: "GET", path: fmt.Sprint("/photos/", j)}).body; string(got) != drives[j] {
 				t.Errorf("after the loss of %s: object %d has %q", drive, j, got)
