@@ -46,8 +46,17 @@ func (g *globals) connected(run func(c *cobra.Command, args []string, r *remote)
 // dialTimeout bounds the wait for a node whose address drops packets.
 const dialTimeout = 10 * time.Second
 
+// roomFunc implements api.RoomWatcher. It may be nil.
+type roomFunc func(api.RoomChange)
+
+func (f roomFunc) RoomChanged(change api.RoomChange) {
+	if f != nil {
+		f(change)
+	}
+}
+
 // client checks the endpoint and the CA file, and makes a client.
-func (c *connection) client(warnings io.Writer, onRoom func(api.RoomChange), hosts *hostNames) (*remote, error) {
+func (c *connection) client(warnings io.Writer, onRoom roomFunc, hosts *hostNames) (*remote, error) {
 	trust, err := c.trusted()
 	if err != nil {
 		return nil, usageError{err}

@@ -32,7 +32,7 @@ type Client struct {
 	signer   *auth.Signer
 	now      func() time.Time
 	warnings io.Writer
-	onRoom   func(RoomChange)
+	onRoom   RoomWatcher
 	s3       s3Signing
 	token    string // of temporary credentials
 	bearer   string // replaces the signer
@@ -50,7 +50,7 @@ type Options struct {
 	Trust     *x509.CertPool    // by whose certificates an https endpoint is believed; nil: the system's
 	Transport http.RoundTripper // nil: one of its own, without compression and without a proxy
 	Warnings  io.Writer         // gets a line for each HeaderWarning of a response; nil discards them
-	OnRoom    func(RoomChange)  // is called for each HeaderRoom of a response; may be nil
+	OnRoom    RoomWatcher       // gets each HeaderRoom of a response; may be nil
 	// DialTimeout limits each attempt to connect; 0 leaves that to the system. It does not apply to a custom Transport.
 	DialTimeout time.Duration
 	// SessionToken accompanies the access key and secret of temporary credentials.
