@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io/fs"
 	"path"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -23,9 +24,16 @@ const probeSize = disk.Alignment
 type probeRun struct {
 	traffic disk.Traffic
 	seen    int64 // operations that had ended at the last call of advanced
+
+	verified atomic.Int64 // Disk.Verify bypasses the Traffic, and counts as one operation
 }
 
 func (r *probeRun) run(fsys disk.FS, d Disk) Result {
+	verify := d.Verify
+	d.Verify = func() error {
+		defer r.verified.Add(1)
+		return verify()
+	}
 	if d.Buffered {
 		return probe(disk.WatchBuffered(fsys, &r.traffic), d)
 	}
@@ -35,7 +43,7 @@ func (r *probeRun) run(fsys disk.FS, d Disk) Result {
 // advanced reports whether an operation has ended since its last call.
 func (r *probeRun) advanced() bool {
 	before := r.seen
-	r.seen = r.traffic.Work().Ended
+	r.seen = r.traffic.Work().Ended + r.verified.Load()
 	return r.seen > before
 }
 
