@@ -323,7 +323,9 @@ func newRegistry(version string) *prometheus.Registry {
 
 // lock makes the node's directory and takes it for this process.
 func (n *node) lock() (err error) {
-	if n.dir, err = nodedir.Lock(n.cfg.dir(n.machine, n.log)); err == nil {
+	cfg := n.cfg.dir(n.machine, n.log)
+	cfg.OnLine = n.onLineOfHosts()
+	if n.dir, err = nodedir.Lock(cfg); err == nil {
 		n.closers = append(n.closers, n.dir.Close)
 	}
 	return err

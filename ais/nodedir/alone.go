@@ -45,6 +45,10 @@ func (d *Dir) LoadToStart(ctx context.Context) error {
 	if d.succession.heir != nil {
 		d.Record.Peers = nil // the record trails the map
 	}
+	lostLog := ais.IsKind(err, ais.Corrupt) || err == nil && d.EmptyLog()
+	if d.succession.heir == nil && lostLog {
+		d.succession.heir = d.heirOfLog()
+	}
 	if d.knowsOthers() && err == nil {
 		if err := d.Machine.FS.Remove(d.spareName()); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			d.Log.Warn("cannot remove the spare of the control log", "err", err)
@@ -55,9 +59,6 @@ func (d *Dir) LoadToStart(ctx context.Context) error {
 		return err
 	}
 	hasRun := d.Record.Node != 0 || d.recordDamage != nil // an empty directory may be a disk that is not mounted
-	if d.succession.heir == nil && (err != nil || d.EmptyLog()) {
-		d.succession.heir = d.heirOfLog()
-	}
 	if d.succession.heir != nil {
 		err = d.inherit(ctx)
 	} else if hasRun {

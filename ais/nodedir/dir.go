@@ -32,6 +32,7 @@ type Config struct {
 	Path                  string
 	Roles                 ais.Roles
 	Join, Bootstrap       []string
+	OnLine                bool // Bootstrap is from an 'ais server', whose line may name hosts long before they join
 	Secret, FormerSecret  string
 	Mountpaths            []string // of both pools
 	Capacity              []string // those of them that are listed for the capacity pool
@@ -188,13 +189,17 @@ func (d *Dir) Load() (err error) {
 	return err
 }
 
-// knowsOthers reports whether the configuration or the record names a node other than this one.
+// knowsOthers reports whether the configuration or the record names a node other than this one. A mirror that has
+// succeeded the directory shows that none of those has joined.
 func (d *Dir) knowsOthers() bool {
-	return d.namesOthers() || len(d.Record.Peers) > 0
+	return d.namesOthers() && d.succession.heir == nil || len(d.Record.Peers) > 0
 }
 
 // namesOthers reports whether the configuration does.
 func (c *Config) namesOthers() bool { return len(c.Join) > 0 || len(c.Bootstrap) > 1 }
+
+// reliesOnOthers reports whether the configuration rules out that this node is the whole of a cluster in use.
+func (c *Config) reliesOnOthers() bool { return c.namesOthers() && !c.OnLine }
 
 func logDir(dir string) string { return filepath.Join(dir, "control") }
 

@@ -79,7 +79,7 @@ func (m *Mirrors) wanted() bool {
 	isApart := func(p *mountpath.Path) bool {
 		return !m.dir.isNestedWith(p.Dir) || p.Filesystem() != "" && p.Filesystem() != m.dir.filesystem
 	}
-	return m.alone.Load() && m.allowed.Load() && !m.dir.namesOthers() && slices.ContainsFunc(m.dir.Disks.Paths(), isApart)
+	return m.alone.Load() && m.allowed.Load() && !m.dir.reliesOnOthers() && slices.ContainsFunc(m.dir.Disks.Paths(), isApart)
 }
 
 func (c *Config) isNestedWith(dir string) bool { return isWithin(dir, c.Path) || isWithin(c.Path, dir) }

@@ -88,7 +88,7 @@ func (d *Dir) AwaitDrives(ctx context.Context, waiting func(why string)) (err er
 		return err
 	}
 	record, _ := ReadRecord(disk.RetryShortage(d.Machine.FS, nil, nil), d.Path) // Load deals with an error
-	if !d.Roles.Has(ais.RoleTarget) || d.namesOthers() || len(record.Peers) > 0 {
+	if !d.Roles.Has(ais.RoleTarget) || d.reliesOnOthers() || len(record.Peers) > 0 {
 		return nil
 	}
 	if err := d.loadOrigin(); err != nil {

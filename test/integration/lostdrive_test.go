@@ -15,7 +15,12 @@ import (
 
 // TestEachDriveIsReplacedInTurn destroys the first and third drive of a server that was killed, and the others while it
 // runs. The first two have the node's directory at that time. The test acts only as the supervisor.
-func TestEachDriveIsReplacedInTurn(t *testing.T) {
+func TestEachDriveIsReplacedInTurn(t *testing.T) { replaceEachDrive(t, false) }
+
+// TestDrivesAreReplacedBeforeTheHostsOfTheLineJoin has a server whose line already names two more hosts.
+func TestDrivesAreReplacedBeforeTheHostsOfTheLineJoin(t *testing.T) { replaceEachDrive(t, true) }
+
+func replaceEachDrive(t *testing.T, namesHosts bool) {
 	t.Parallel()
 	if os.Getuid() != 0 {
 		inNamespace(t)
@@ -32,6 +37,16 @@ func TestEachDriveIsReplacedInTurn(t *testing.T) {
 	_, n, _ := layOutServer(t)
 	n.command = []string{"server", top + "/disk{1...4}", "--address", n.address()}
 	n.startServer()
+	if namesHosts {
+		n.stop()
+		n.command = []string{"server", "--address", n.address(), "http://" + n.address() + top + "/disk{1...4}"}
+		for range 2 {
+			_, late, dir := layOutServer(t)
+			n.command = append(n.command, "http://"+late.address()+dir)
+		}
+		n.env = append(n.env, "AIS_CLUSTER_SECRET="+clusterSecret)
+		n.startServer()
+	}
 	wantCLI(t, n, "", "config", "cluster", "mountpath.probe=1s")
 	wantCLI(t, n, "", "user", "create", "app")
 	c := newRaw(n)
