@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/url"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -44,6 +45,8 @@ var (
 	// ellipsis matches MinIO's ranges, and their usual misspellings: two dots, and the one character that editors make of three.
 	ellipsis = regexp.MustCompile(`\{(\w+)(\.{2,}|…)(\w+)\}`)
 	isURL    = regexp.MustCompile(`(?i)^[a-z][a-z0-9]*://`)
+	// isTypo matches a broken range, a list in one argument, and a broken URL. A start would found a new store there.
+	isTypo = regexp.MustCompile(`[{}]|[, ]/|^[^/]+:\d*/`)
 )
 
 // readLine reads the drives. As in MinIO, MINIO_VOLUMES overrides the arguments.
@@ -88,6 +91,10 @@ func parseLine(args []string) (l line, _ error) {
 
 func parseEntry(name string) (scheme string, _ entry, _ error) {
 	if !isURL.MatchString(name) {
+		if _, err := os.Lstat(name); err != nil && isTypo.MatchString(name) {
+			return "", entry{}, ais.Errorf(ais.Invalid, "%q does not exist, and looks like a mistyped list of drives: write /disk{1...4}, "+
+				"/disk1 /disk2 or http://HOST/DIR. To use a directory of this name, create it first", name)
+		}
 		path, err := filepath.Abs(name)
 		if err != nil {
 			return "", entry{}, ais.Errorf(ais.Invalid, "directory %q: %w", name, err)

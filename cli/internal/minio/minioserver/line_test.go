@@ -208,3 +208,18 @@ func TestANewNodeDoesNotHideAServer(t *testing.T) {
 		t.Errorf("the server's own node: %v", err)
 	}
 }
+
+func TestATypoFoundsNoStore(t *testing.T) {
+	for _, arg := range []string{"/d{3...5", "/d{1,2}", "/d1,/d2", "/d1 /d2", "node1:9000/d1", "http:/node1/d1"} {
+		if _, err := parseLine([]string{arg}); !ais.IsKind(err, ais.Invalid) {
+			t.Errorf("%q: got %v, want kind Invalid", arg, err)
+		}
+	}
+	dir := t.TempDir()
+	writeFiles(t, map[string]string{dir + "/{exists}/": ""})
+	for _, arg := range []string{dir + "/{exists}", dir + "/my photos", dir + "/a,b", dir + "/12:30/x"} {
+		if _, err := parseLine([]string{arg}); err != nil {
+			t.Errorf("%q: %v", arg, err)
+		}
+	}
+}
