@@ -55,7 +55,7 @@ The job continues after Ctrl-C.`,
 
 func parseRollback(arg, to string, now time.Time) (bucket string, r api.Rollback, err error) {
 	switch ofSnapshot := strings.Contains(arg, "@"); {
-	case strings.Contains(strings.TrimSuffix(arg, "/"), "/"):
+	case strings.Contains(strings.TrimSuffix(cutProvider(arg), "/"), "/"):
 		return "", r, usagef("%q: give the prefix with --prefix", arg)
 	case ofSnapshot == (to != ""):
 		return "", r, usagef("name either a snapshot, as BUCKET@NAME, or a time with --to")
