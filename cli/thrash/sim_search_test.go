@@ -40,7 +40,7 @@ func TestSimulatedSearch(t *testing.T) {
 	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	s.run(ctx, part, uint64(number(t, "AIS_SEED", 0, firstSeedOfSearch)))
-	fmt.Print(s.journal.report())
+	_, _ = fmt.Fprint(os.Stdout, s.journal.report())
 }
 
 // part is the share of the seeds that one machine plays: those that leave index-1 when divided by count.
@@ -103,7 +103,7 @@ func (s *search) play(ctx context.Context, seed uint64) {
 		Features: drawn.shape.features(), Fired: r.Fired, Marks: r.Marks}
 	dir := s.journal.failureDir(seed)
 	if r.Failure == "" {
-		fmt.Printf("seed %d has passed in %.0f s of CPU time\n", seed, entry.CPUSeconds)
+		_, _ = fmt.Fprintf(os.Stdout, "seed %d has passed in %.0f s of CPU time\n", seed, entry.CPUSeconds)
 		must(s.journal.add(entry))
 		return
 	}

@@ -25,7 +25,7 @@ func testACLModes(t *testing.T, owner, writer *raw) {
 	writer.want(t, 403, bucket, "PUT /@/first?acl", "X-Amz-Acl", "public-read")
 
 	writer.want(t, 403, bucket, `PATCH /v1/buckets/@ {"acls":"enabled"}`)
-	owner.want(t, 400, bucket, `PATCH /v1/buckets/@ {"acls":"on"}`)
+	owner.want(t, 400, bucket, `PATCH /v1/buckets/@ {"acls":"sometimes"}`)
 	says(`PATCH /v1/buckets/@ {"acls":"enabled"}`, "ObjectWriter", true)
 	says("POST /v1/buckets/@/grants/revoke "+grant, "still", false)
 	owner.want(t, 200, bucket, "POST /v1/buckets/@/grants "+grant)

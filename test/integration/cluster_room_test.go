@@ -60,8 +60,8 @@ func copyWithoutRoom(t testing.TB) {
 		sent := time.Now()
 		r, err := quick(f.nodes[i%3], hangMax).do(t.Context(), call{method: "PUT", path: "/photos/" + v.key, stream: v.reader(), size: v.size})
 		recordSince(t, "put-s", sent)
-		if err != nil || r.status != http.StatusOK && r.status != http.StatusInsufficientStorage {
-			t.Errorf("PUT beside full disks: got %v, %v, want 200 or 507", r, err)
+		if err != nil || r.status != http.StatusOK && r.status != http.StatusInsufficientStorage && r.code != "SlowDown" {
+			t.Errorf("PUT beside full disks: got %v, %v, want 200, 507, or SlowDown while deleted objects are freed", r, err)
 		}
 		c.must(t, call{method: "DELETE", path: "/photos/" + v.key})
 	}

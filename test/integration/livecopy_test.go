@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -193,7 +194,9 @@ func TestExtractFromACopyWhoseTickIsNewerThanItsVolumes(t *testing.T) {
 		})
 	}
 	awaitTick()
+	n.signal(syscall.SIGSTOP) // cp fails if a temporary file vanishes
 	x := newExtraction(t, n, source)
+	n.signal(syscall.SIGCONT)
 	for i := range 3 { // the first two ticks may have begun before the first write
 		c.put(t, "files", fmt.Sprint("during", i), []byte("not copied"))
 		awaitTick()

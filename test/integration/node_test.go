@@ -102,7 +102,7 @@ func (n *node) launch() {
 		n.t.Fatal(err)
 	}
 	defer log.Close()
-	args := append([]string{"node", "--dir", filepath.Join(n.dir, "data"), "--listen", n.address()}, n.args...)
+	args := append([]string{"node"}, withDefaults(n.args, "--dir", filepath.Join(n.dir, "data"), "--listen", n.address())...)
 	if n.command != nil {
 		args = n.command
 	}
@@ -290,3 +290,14 @@ func eventually(t testing.TB, limit time.Duration, what string, try func() error
 }
 
 var errUnlike = errors.New("not what was written")
+
+// withDefaults puts each pair of a flag and its value before args, unless args has that flag.
+func withDefaults(args []string, pairs ...string) []string {
+	var defaults []string
+	for pair := range slices.Chunk(pairs, 2) {
+		if !slices.Contains(args, pair[0]) {
+			defaults = append(defaults, pair...)
+		}
+	}
+	return append(defaults, args...)
+}

@@ -22,7 +22,7 @@ func tryCLI(t testing.TB, n *node, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(t.Context(), hangMax)
 	defer cancel()
 	c := newRaw(n)
-	cmd := exec.CommandContext(ctx, n.cli(), append([]string{"--endpoint", n.url()}, args...)...)
+	cmd := exec.CommandContext(ctx, n.cli(), withDefaults(args, "--endpoint", n.url())...)
 	cmd.Env = append(environment(), "AIS_ACCESS_KEY="+c.key, "AIS_SECRET_KEY="+c.secret)
 	out, err := cmd.CombinedOutput()
 	return string(out), err

@@ -5,7 +5,7 @@ func recodeTable() []mutation {
 	const pkg, pass, recoder = "xact/pack/recode", "xact/pack/recode/pass.go", "xact/pack/recode/recoder.go"
 	return []mutation{
 		{"recode: rows point only into a set with all its shards", pkg, "TestNoRowPointsIntoAnIncompleteSet",
-			pass, edits{"b.goal.shape.data+b.goal.shape.parity)": "b.goal.shape.data)"}},
+			pass, edits{"code.data+code.parity)": "code.data)"}},
 		{"recode: a damaged record is not encoded again", pkg, "TestDamageIsNotEncodedAgain",
 			"mountpath/volume/merge.go", edits{"b[x.HeadLen:]); err != nil": "b[x.HeadLen:]); false"}},
 		{"recode: no set is begun before the last is freed", pkg, "TestNoSetIsBegunBeforeTheLastIsFreed",
