@@ -179,9 +179,12 @@ func (a *Admission) Run(ctx context.Context, t *target.Target) error {
 	return nil
 }
 
-// standing judges the disks of this node, and posts its notice.
+// standing judges the disks of this node, and posts its notice. A node for which others stand in holds up no writes.
 func (a *Admission) standing() standing {
 	now := a.lender.standing(time.Now(), a.measure)
+	if self, ok := a.s.State.View().Map().Node(a.s.State.Self()); !ok || self.State != cmap.Alive {
+		now.notice = notice{}
+	}
 	a.board.post(a.s.State.Self(), now.notice)
 	return now
 }
