@@ -106,6 +106,13 @@ func (s *Service) Wake(ctx context.Context) (done bool, err error) {
 	return state == health.Awake, err
 }
 
+// SpinUp starts the disks that may be asleep, and does not wait for them.
+func (s *Service) SpinUp(ctx context.Context) {
+	if s.State.View().Config().Get(control.MountpathSleep).Duration() > 0 {
+		_, _ = s.Wake(ctx) // the checker deals with a disk that does not wake
+	}
+}
+
 func (s *Service) giveUpIfStopping(t *target.Target, stopping <-chan struct{}) {
 	select {
 	case <-stopping:

@@ -229,6 +229,7 @@ func (n *node) openObjects(g *group) (err error) {
 		g.start("crowded disks", leavePhase, func(ctx context.Context) error { return n.disks.RelieveCrowdedDisks(ctx, t) })
 		g.start("blank disks", leavePhase, func(ctx context.Context) error { return n.disks.AdoptBlankDisks(ctx, t, n.checkForget) })
 		g.start("mirrors of the directory", storePhase, n.dir.Mirrors.Run)
+		g.start("disks of the mirrors", leavePhase, func(ctx context.Context) error { return n.dir.Mirrors.WakeDisks(ctx, n.disks.SpinUp) })
 		g.start("slow disks", leavePhase, func(ctx context.Context) error { return n.disks.RelieveSlowDisks(ctx, t) })
 		g.start("mountpaths of coded sets", leavePhase, func(ctx context.Context) error { return n.shards.Follow(ctx, t) })
 		g.start("lent space", leavePhase, func(ctx context.Context) error { return n.shards.Admission.Run(ctx, t) })

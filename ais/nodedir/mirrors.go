@@ -32,7 +32,8 @@ type Mirrors struct {
 	dir    *Dir
 	log    *raftlog.Log
 	keeper *mirror.Keeper
-	epoch  ais.Epoch // of this start
+	epoch  ais.Epoch       // of this start
+	begins <-chan struct{} // a write of the log does
 
 	followed atomic.Uint64 // the index of the newest state; a start replays older ones
 	alone    atomic.Bool   // in that state
@@ -59,7 +60,7 @@ func (d *Dir) OpenMirrors() error {
 		}
 	}
 	m.Follow(view)
-	d.RaftLog.Mirror(m.update)
+	m.begins = d.RaftLog.Mirror(m.update)
 	d.Mirrors = m
 	return m.Sync()
 }
@@ -107,6 +108,17 @@ func (m *Mirrors) Run(ctx context.Context) error {
 			return nil
 		}
 	}
+}
+
+// WakeDisks calls wake whenever the log begins a write that the mirrors will get, until ctx ends. Sleeping mountpaths then
+// spin up together with the directory's disk, and not after it.
+func (m *Mirrors) WakeDisks(ctx context.Context, wake func(context.Context)) error {
+	for flow.Wait(ctx, m.begins) {
+		if m.wanted() {
+			wake(ctx)
+		}
+	}
+	return nil
 }
 
 func (m *Mirrors) update(c raftlog.Change) error {

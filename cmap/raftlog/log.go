@@ -12,6 +12,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/flow"
 )
 
 // Options opens a log.
@@ -76,6 +77,7 @@ type Log struct {
 	failure error  // set once a write failed: what the disk holds is not known any more
 
 	mirror func(Change) error // nil without Mirror
+	begins chan struct{}      // likewise
 	serial uint64             // of the last Change
 }
 
@@ -138,10 +140,13 @@ func (l *Log) Write(b Batch) error {
 	if p.empty() {
 		return nil
 	}
+	old := l.shape.record
+	if p.promises(old) {
+		flow.Wake(l.begins)
+	}
 	if err := l.writeSealed(p); err != nil {
 		return l.fail(err)
 	}
-	old := l.shape.record
 	l.updateSpare(p, old)
 	l.shape = p.next
 	return l.mirrorBatch(p, old)

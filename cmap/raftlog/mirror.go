@@ -15,11 +15,13 @@ type Change struct {
 }
 
 // Mirror has each change passed to mirror, after it is durable in the log and before Write or Rewrite returns. If mirror
-// fails, so does the log. It must be called at most once.
-func (l *Log) Mirror(mirror func(Change) error) {
+// fails, so does the log. It must be called at most once. The result gets a signal when a write begins that mirror will get.
+func (l *Log) Mirror(mirror func(Change) error) (begins <-chan struct{}) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.mirror = mirror
+	l.begins = make(chan struct{}, 1)
+	return l.begins
 }
 
 // Remirror calls the mirror without a new change, for the files that are behind.
