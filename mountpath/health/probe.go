@@ -25,14 +25,18 @@ type probeRun struct {
 	traffic disk.Traffic
 	seen    int64 // operations that had ended at the last call of advanced
 
-	verified atomic.Int64 // Disk.Verify bypasses the Traffic, and counts as one operation
+	verified atomic.Int64 // Disk.Verify bypasses the Traffic, and counts as one operation if it was slow
 }
 
 func (r *probeRun) run(fsys disk.FS, d Disk) Result {
 	verify := d.Verify
 	d.Verify = func() error {
-		defer r.verified.Add(1)
-		return verify()
+		began := time.Now()
+		err := verify()
+		if time.Since(began) >= stepEvery { // a quicker answer may be from the cache
+			r.verified.Add(1)
+		}
+		return err
 	}
 	if d.Buffered {
 		return probe(disk.WatchBuffered(fsys, &r.traffic), d)
