@@ -17,7 +17,7 @@ func recodeTable() []mutation {
 		{"recode: no set is replaced while a node is down", pkg, "TestSetsStayWhileTheyCouldNotBeFreed",
 			recoder, edits{"case !n.Still():": "case true:"}},
 		{"recode: a set is replaced only by a smaller one", pkg, "TestASetIsNotReplacedByOneAsLarge",
-			pass, edits{"if !b.goal.must && !b.rules.gains(b.sets, bytes)": "if false"}},
+			pass, edits{"widens || b.rules.gains(b.sets, bytes)": "widens || true"}},
 		{"recode: the shape changes only after the entries have their copies", pkg, "TestConversions",
 			"xact/pack/recode/choose.go", edits{"case b.converting:": "case false:"}},
 		{"recode: copying out leaves space to clients", "mountpath/volume", "TestCopyingOutOfASetBeginsOnlyIfItFits",
