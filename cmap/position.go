@@ -19,7 +19,7 @@ type Period struct {
 	Version ais.MapVersion // the first; 0 stands for everything before the generation began
 	Place   int
 	Other   int  // the lowest place of another target that was not forgotten
-	Fewest  int  // Map.FewestAlive
+	Fewest  int  // Map.FewestAlive, of the maps under which the target had a place
 	Empty   bool // no member was alive
 }
 
@@ -54,7 +54,9 @@ func (m *Map) position(slot ais.Slot, id ais.NodeID) *Position {
 	for i := range m.chain.points {
 		p := &m.chain.points[i]
 		period, rank, alive := p.period(slot, id)
-		if alive > 0 && alive < min(len(p.members), RanksMax) {
+		// The disks of a target stand in for other nodes, never for itself. A stand-in keeps its slots until the map settles,
+		// so a full node that has returned could not make room for its backfill by moving them to a new disk.
+		if period.Place < RanksMax && alive < min(len(p.members), RanksMax) {
 			fewest = min(fewest, p.alive())
 		}
 		if pos.Rank = rank; i == 0 {

@@ -77,10 +77,22 @@ func checkPosition(t *rapid.T, m *Map, slot ais.Slot, id ais.NodeID, p *Position
 			}
 			others := slices.ContainsFunc(nodes, func(x ais.NodeID) bool { return x != id })
 			if period.Place < copies != slices.Contains(nodes, id) || period.Other < copies != others ||
-				period.Empty && len(nodes) > 0 || !period.Empty && len(nodes) == 0 && !m.HasForgotten() || period.Fewest != m.FewestAlive(v) {
+				period.Empty && len(nodes) > 0 || !period.Empty && len(nodes) == 0 && !m.HasForgotten() || period.Fewest != fewestBeside(m, id, v) {
 				t.Fatalf("node %s, slot %d, map %d: %+v, but the set of %d is %v and at least %d were alive",
-					id, slot, v, period, copies, nodes, m.FewestAlive(v))
+					id, slot, v, period, copies, nodes, fewestBeside(m, id, v))
 			}
 		}
 	}
+}
+
+// fewestBeside is Map.FewestAlive for the maps in which a node is a live member.
+func fewestBeside(m *Map, id ais.NodeID, v ais.MapVersion) int {
+	fewest := RanksMax
+	for _, p := range m.chain.points[:m.chain.at(v)+1] {
+		serves := slices.ContainsFunc(p.members, func(x member) bool { return x.ID == id && x.Alive && !x.Lost })
+		if serves && p.alive() < len(p.members) {
+			fewest = min(fewest, p.alive())
+		}
+	}
+	return fewest
 }

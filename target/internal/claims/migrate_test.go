@@ -27,7 +27,7 @@ func TestMigrate(t *testing.T) {
 		{"second replica that stands in for the first", away, 1, 0, Marked{Copy: marked(3, 1)}, "current {123} {1}:3.. {23}:all..4 {23}:5..", "{23}"},
 		{"second local replica", settled, 0, 1, Marked{Copy: marked(5, 0)}, "current {3} {3}:all..5 {3}:6..", "{3}"},
 		{"second disk without a replica", settled, 1, 1, Marked{Copy: marked(5, 0)}, "current {}", "{}"},
-		{"second local replica marked before the set changed", away, 0, 1, Marked{Copy: marked(5, 2)}, "current {23}", "{}"},
+		{"second local replica marked before the set changed", away, 0, 1, Marked{Copy: marked(5, 2)}, "current {3}", "{}"},
 		{"no mark", settled, 0, 0, Marked{Copy: replica.Copy{Since: moment(5)}}, "current {123} {123}:6..", "{}"},
 		{"no mark after a lost disk", settled, 0, 0, Marked{Copy: replica.Copy{Since: moment(2)}, Lost: moment(5)}, "current {123} {123}:6..", "{}"},
 		{"disk that has lost nothing ever", settled, 0, 0, Marked{}, "current {123} {123}:all..4 {123}:5..", "{123}"},

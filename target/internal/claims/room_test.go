@@ -28,3 +28,22 @@ func TestSlotIsBackfilledOnItsNewDisk(t *testing.T) {
 		t.Errorf("got %v and %t, want a switch without a copy", transfers, ok)
 	}
 }
+
+// The resilver has moved a slot to a new disk. The map cannot settle before the node that was away has caught up, and
+// that may need the space on the old disk. On the other nodes, the old disk may have a third copy.
+func TestReturnedNodeFreesTheOldDiskOfASlotBeforeTheMapSettles(t *testing.T) {
+	maps := newTables()
+	settled := maps.after(maps.empty, change{verb: "join"}, change{verb: "join", node: 1}, change{verb: "join", node: 2}, change{verb: "settle"})
+	c := maps.after(settled, change{"set", 2, cmap.Down}, change{"set", 2, cmap.Alive})
+	inSync := Claim{Current: All}.with(completeSpan(All, moment(c.version)), openSpan(All, moment(c.version+1)))
+	for node, want := range []bool{false, false, true} {
+		disks := []Disk{
+			{Readable: true, Held: Only(3), Claim: inSync},
+			{Readable: true, Held: Only(3), Claim: inSync, Position: 1, Aim: 1},
+		}
+		effects := Step(Facts{Map: c.Map, Position: c.positions[node], Most: 3, Disks: disks}, Occasion{InUse: Only(3), Next: moment(c.version + 1)})
+		if effects[0].Drop != None || effects[1].Drop.Has(3) != want {
+			t.Errorf("node %d: got the effects %+v; want the old disk emptied: %t", node+1, effects, want)
+		}
+	}
+}

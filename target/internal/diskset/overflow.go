@@ -16,8 +16,7 @@ import (
 // For example, three nodes have two disks of 10 TB each, and hold 12 TB in three copies. One disk dies, and its 6 TB do not
 // fit into the 4 TB that its neighbour has left. Clients get those 4 TB.
 //
-// The node must not go down instead. The disks of a node that has been away keep all their slots until the map settles, so
-// a full one could not catch up even beside a new disk.
+// The node must not go down instead. The others would then write each new object to a second disk, until it has caught up.
 
 // Overflow returns an error of kind Exhausted if the slots that a lost disk has left lacking can go to no other node, and
 // would not fit here. The estimate can be too high, so it ends when the disk is detached.
