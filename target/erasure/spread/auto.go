@@ -1,6 +1,7 @@
 package spread
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/ais/ais"
@@ -16,27 +17,33 @@ func PlaceBy(auto func(ais.SetID) bool, m *cmap.Map, set ais.SetID, nodes []Node
 }
 
 // placeAuto is Place for a set of the policy auto, which is rewritten if the hardware no longer suits it. Until then, a
-// complete set stays on its nodes if the moves would cost it a zone, a node or a disk of its tolerance. It also stays if
-// they would gain nothing, and leave it weaker than copies.
+// set stays on its nodes if the moves would cost it a zone, a node or a disk of its tolerance. It also stays if they would
+// gain nothing, and leave it weaker than copies. A missing or leaving shard gets a holder in any case, so the moves are
+// compared with that repair alone.
 //
 // For example, a server with 6+2 is joined by a second. The map gives four shards to each. The set would then be lost
 // with either of them, instead of only with the first.
 func placeAuto(m *cmap.Map, set ais.SetID, nodes []Node) Plan {
 	p := placer{m: m, set: set, nodes: nodes, Plan: Place(m, set, nodes)}
-	now := p.current()
-	holders := make([]ais.NodeID, len(now))
-	for i, at := range now {
-		holders[i] = at.Node
+	shards := p.current()
+	stay := p
+	stay.Plan = Plan{Holders: make([]ais.NodeID, len(shards)), Cramped: p.Cramped}
+	for i, at := range shards {
+		stay.Holders[i] = cmp.Or(at.Node, p.Holders[i])
 	}
-	if slices.Contains(holders, 0) || slices.Equal(holders, p.Holders) {
+	if slices.Equal(stay.Holders, p.Holders) {
 		return p.Plan
 	}
+	if slices.Contains(shards, Location{}) {
+		stay.Plan = placeFrom(m, set, nodes, stay.Holders)
+		shards = stay.outcome()
+	}
 	_, parity, _ := set.Shape()
-	before, after := p.tolerance(now), p.tolerance(p.outcome())
+	before, after := p.tolerance(shards), p.tolerance(p.outcome())
 	loses := after.below(before) || after.Disks < before.Disks
 	futile := after == before && ofHolders(m, set, m.Holders(set)).below(ofCopies(m, parity+1))
 	if loses || futile {
-		return Plan{Holders: holders, Cramped: p.Cramped}
+		return stay.Plan
 	}
 	return p.Plan
 }

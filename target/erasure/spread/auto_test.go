@@ -64,3 +64,64 @@ func TestGrowthNeverWeakensASetOfAuto(t *testing.T) {
 		}
 	}
 }
+
+func TestAnIncompleteSetOfAutoIsOnlyRepaired(t *testing.T) {
+	for _, disks := range [][]int{{8, 8}, {8, 8, 8}, {8, 1, 1, 1}} {
+		for seed := range uint64(32) {
+			rng := rand.New(rand.NewPCG(seed, 0))
+			m, nodes := cluster(t, 1, disks...)
+			set := ais.MakeSetID(rng.Uint64(), 6, 2)
+			onFirstNode(set, nodes)
+			if hurt := &nodes[0].Disks[seed%8]; seed%16 < 8 {
+				hurt.Shards = 0
+			} else {
+				hurt.Leaving = true
+			}
+			for steps := 0; stepBy(always, t, rng, m, set, nodes); steps++ {
+				if steps > 0 {
+					t.Fatalf("%v, seed %d: an intact shard has moved:%s", disks, seed, show(nodes))
+				}
+			}
+			if got := tolerance(m, set, nodes); got.Disks != 2 || nodes[0].Disks[seed%8].Leaving && nodes[0].Disks[seed%8].Shards != 0 {
+				t.Fatalf("%v, seed %d: got the tolerance %+v, want a complete set:%s", disks, seed, got, show(nodes))
+			}
+		}
+	}
+}
+
+// Shards are scattered at random, some are lost, and some disks are short of room. The moves must end, and leave no shard
+// lost while a node has room.
+func TestRepairsOfAutoConverge(t *testing.T) {
+	for seed := range uint64(1500) {
+		rng := rand.New(rand.NewPCG(seed, 0))
+		disks := make([]int, 1+rng.IntN(8))
+		for i := range disks {
+			disks[i] = 1 + rng.IntN(4)
+		}
+		m, nodes := cluster(t, 1+rng.IntN(3), disks...)
+		anyDisk := func() *Disk {
+			n := nodes[rng.IntN(len(nodes))]
+			return &n.Disks[rng.IntN(len(n.Disks))]
+		}
+		data := 2 + rng.IntN(5)
+		set := ais.MakeSetID(rng.Uint64(), data, 2)
+		for _, shard := range rng.Perm(data + 2)[1+rng.IntN(2):] {
+			anyDisk().Shards |= 1 << shard
+		}
+		for range rng.IntN(6) {
+			anyDisk().Room = Room(rng.IntN(2))
+		}
+		for steps := 0; stepBy(always, t, rng, m, set, nodes); steps++ {
+			if steps > 100 {
+				t.Fatalf("seed %d: the moves do not end:%s", seed, show(nodes))
+			}
+		}
+		var present uint32
+		for _, n := range nodes {
+			present |= n.shards()
+		}
+		if present != 1<<(data+2)-1 && slices.ContainsFunc(nodes, func(n Node) bool { return !n.full() }) {
+			t.Fatalf("seed %d: a shard stays lost:%s", seed, show(nodes))
+		}
+	}
+}
