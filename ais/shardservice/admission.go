@@ -28,6 +28,8 @@ const (
 	noticesAtOnce = 32
 	// loansPoll is how often disks with ample room are measured.
 	loansPoll = time.Second
+	// surveyRepeat is how often the owners of coded sets look for garbage while space is returning.
+	surveyRepeat = 2 * time.Second
 )
 
 // Admission applies the rule of loans.go to a node. A node with a capacity pool follows the notices of the others, but
@@ -147,9 +149,10 @@ func (a *Admission) Overdrawn() bool { return a.standing().overdrawn }
 // Run follows the disks until ctx ends. It hurries the work that returns space, and tells the other nodes of it.
 func (a *Admission) Run(ctx context.Context, t *target.Target) error {
 	var (
-		told   notice
-		toldAt time.Time
-		seen   *control.View
+		told       notice
+		toldAt     time.Time
+		surveyedAt time.Time
+		seen       *control.View
 	)
 	for period := loansPoll; flow.Poll(ctx, period); {
 		now := a.standing()
@@ -164,6 +167,10 @@ func (a *Admission) Run(ctx context.Context, t *target.Target) error {
 			for _, store := range t.Stores() {
 				store.Loans().Recall()
 			}
+		}
+		if a.board.read().Returning && time.Since(surveyedAt) >= surveyRepeat {
+			surveyedAt = time.Now()
+			a.s.Survey()
 		}
 		changed := now.Returning != told.Returning || now.holds(0) != told.holds(0)
 		if changed || now.Returning && time.Since(toldAt) >= noticeRepeat {
@@ -199,7 +206,8 @@ func (a *Admission) measure() (m lending) {
 	if err != nil {
 		return m
 	}
-	for id, store := range t.Stores() {
+	stores := t.Stores()
+	for id, store := range stores {
 		p := a.s.Disks.Arrangement().Path(id)
 		if p == nil || !a.lends(p) {
 			continue
@@ -209,15 +217,18 @@ func (a *Admission) measure() (m lending) {
 		if d.room == 0 {
 			d.room = min(0, account.Free()-d.reserve)
 		}
-		if !account.Withheld() { // or coding would return nothing
+		if !account.Withheld() { // or coding and deletes would return nothing
 			d.uncoded = loans.Uncoded()
+			d.codedDeletes = loans.CodedDeletes()
 		}
 		if d.short() || d.overdrawn() {
 			d.garbage, d.abandoned = loans.Garbage()
 			d.garbage += loans.Kept()
+			// A node owns about as large a part of the sets as it holds of the shards.
+			d.compactable = a.s.Compactable() / int64(len(stores))
 		}
 		coded, reclaimed := loans.Repaid()
-		d.reclaimed = reclaimed
+		d.reclaimed = reclaimed + a.s.Sets.Counts().Freed
 		m.coding.done += coded
 		m.disks = append(m.disks, d)
 	}

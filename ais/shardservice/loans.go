@@ -10,8 +10,8 @@ import (
 	"github.com/ais/ais/internal/flow"
 )
 
-// A disk *lends* space to copies that wait for coding, to garbage, and to files that are kept for a backup. One rule
-// keeps that from causing a 507:
+// A disk *lends* space to copies that wait for coding, to garbage in volumes and shards, and to files that are kept for
+// a backup. One rule keeps that from causing a 507:
 //
 //   - Once the copies take more than is otherwise free, the disk is *overdrawn*, and they are coded at once.
 //   - While a disk is nearly full, and coding or vacuum is returning more than is left, new writes wait.
@@ -34,7 +34,9 @@ type loan struct {
 	uncoded         int64
 	garbage         int64 // with the kept files
 	abandoned       int64 // the part of garbage that refused bodies may have left
-	reclaimed       int64 // since the start
+	reclaimed       int64 // a rise is progress of vacuum or compaction
+	compactable     int64 // the garbage in its shards, as far as owners of sets are about to free it
+	codedDeletes    int64 // volume.Loans.CodedDeletes
 }
 
 // least is the loan that is not worth a wait or a job.
@@ -80,6 +82,7 @@ type lender struct {
 	last     standing
 	coding   progress
 	vacuum   map[ais.MountpathID]progress
+	deletes  map[ais.MountpathID]deletes
 }
 
 // standing calls measure at most twice in pressurePoll.
@@ -97,6 +100,7 @@ func (l *lender) judge(now time.Time, m lending) (s standing) {
 	coding := l.coding.advances(now, m.coding)
 	s.awaitsJob = coding && !m.running
 	vacuums := map[ais.MountpathID]progress{}
+	deleted := map[ais.MountpathID]deletes{}
 	for _, d := range m.disks {
 		s.overdrawn = s.overdrawn || d.overdrawn()
 		s.tight = s.tight || d.room < 2*d.reserve
@@ -104,9 +108,11 @@ func (l *lender) judge(now time.Time, m lending) (s standing) {
 		if coding {
 			returning += d.uncoded
 		}
+		deleted[d.disk] = l.deletes[d.disk].with(now, d.codedDeletes)
+		garbage := d.garbage + max(d.compactable, deleted[d.disk].garbage())
 		vacuum := l.vacuum[d.disk]
-		if vacuum.advances(now, work{pending: d.short() && d.garbage > d.least(), done: d.reclaimed}) {
-			returning += d.garbage
+		if vacuum.advances(now, work{pending: d.short() && garbage > d.least(), done: d.reclaimed}) {
+			returning += garbage
 			abandoned = d.abandoned
 		}
 		vacuums[d.disk] = vacuum
@@ -122,8 +128,31 @@ func (l *lender) judge(now time.Time, m lending) (s standing) {
 		s.notice = s.and(n)
 	}
 	l.vacuum = vacuums
+	l.deletes = deleted
 	return s
 }
+
+// deletes is a store's count of coded deletes as it was startPatience ago, and each rise since. In that time, the sets
+// without live records are freed, and the owners find those that are worth compacting.
+type deletes []deleteCount
+
+type deleteCount struct {
+	at    time.Time
+	bytes int64
+}
+
+func (d deletes) with(now time.Time, bytes int64) deletes {
+	if len(d) == 0 || bytes > d[len(d)-1].bytes {
+		d = append(d, deleteCount{now, bytes})
+	}
+	for len(d) > 1 && now.Sub(d[1].at) >= startPatience {
+		d = d[1:]
+	}
+	return d
+}
+
+// garbage estimates what the deletes leave in the shards of one disk. Each is counted by three stores, and leaves parity too.
+func (d deletes) garbage() int64 { return (d[len(d)-1].bytes - d[0].bytes) / 2 }
 
 // noticeLease is how long a notice counts. Its node repeats it much more often.
 const noticeLease = 3 * time.Second

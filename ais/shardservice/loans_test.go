@@ -111,3 +111,36 @@ func TestRefusedBodiesAreNoReasonToTryAgain(t *testing.T) {
 		}
 	}
 }
+
+func TestWritesWaitForTheGarbageInCodedSets(t *testing.T) {
+	var l lender
+	now := time.Unix(1, 0)
+	for _, step := range []struct {
+		name                        string
+		after                       time.Duration
+		deletes, compactable, freed int64
+		want                        bool
+	}{
+		{"the deletes are old", 0, 9000, 0, 0, false},
+		{"next to nothing is deleted", time.Second, 9010, 0, 0, false},
+		{"much is deleted", time.Second, 12_000, 0, 0, true},
+		{"no owner has looked yet", startPatience - time.Second, 12_000, 0, 0, true},
+		{"no set is worth compacting", time.Second, 12_000, 0, 0, false},
+		{"a refused body is given up", time.Second, 8000, 0, 0, false},
+		{"its extents are dropped", time.Second, 12_000, 0, 0, false},
+		{"a compaction is due", time.Second, 12_000, 2000, 0, true},
+		{"it stands still", reliefPatience, 12_000, 2000, 0, false},
+		{"it frees a shard", time.Second, 12_000, 2000, 1, true},
+		{"it has ended", time.Second, 12_000, 0, 2, false},
+	} {
+		now = now.Add(step.after)
+		d := lent(0, 0, 0)
+		d.codedDeletes = step.deletes
+		d.compactable = step.compactable
+		d.reclaimed = step.freed
+		got := l.judge(now, lending{disks: []loan{d}})
+		if got.holds(0) != step.want || (got.Gain > 0) != step.want {
+			t.Errorf("%s: got %+v, want a wait and a gain: %t", step.name, got.notice, step.want)
+		}
+	}
+}

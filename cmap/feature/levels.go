@@ -52,6 +52,9 @@ const AutoPolicy = 17
 // SpaceNotices lets a target tell the others that space is returning to a nearly full disk, so that their writes wait too.
 const SpaceNotices = 17
 
+// WithheldSpace lets the owner of coded sets ask the other targets whether the space of removed shards comes back.
+const WithheldSpace = 17
+
 // Losing a drive.
 const (
 	MirroredDirectory = 17 // a sole node mirrors its directory on its mountpaths, which release 0.7.0 would let become outdated

@@ -224,11 +224,15 @@ func (f *Folder) remove(v ais.VolumeID, mayStay bool) error {
 		f.replace(v, nil)
 		return nil
 	}
+	if !known.damaged { // or the file may have been cut
+		f.opt.Space.Expect(f.Size(v))
+	}
 	if err := f.opt.FS.Remove(f.name(v)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return diskError(f.name(v), err)
 	}
 	damaged := f.Damaged(v)
 	f.replace(v, nil)
+	_ = f.opt.Space.Refresh() // before writes hide the rise; the next Reserve meets an error again
 	if damaged {
 		return f.syncNames()
 	}

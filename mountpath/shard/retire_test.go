@@ -1,6 +1,7 @@
 package shard
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/ais/ais/internal/disk"
@@ -57,5 +58,28 @@ func TestARestartDoesNotProlongTheWaitOfAShard(t *testing.T) {
 	}
 	if OnDisk(m, testDir, nth(1)) {
 		t.Error("the file is still there")
+	}
+}
+
+// snapshotFS keeps the space of removed files.
+type snapshotFS struct{ disk.FS }
+
+func (s snapshotFS) Remove(name string) error { return s.Rename(name, name+".snapshot") }
+
+func TestTheSpaceOfAFreedShardIsOwedUntilItComesBack(t *testing.T) {
+	for _, c := range []struct{ snapshot, kept bool }{{false, false}, {false, true}, {true, false}, {true, true}} {
+		var fsys disk.FS = disk.NewMem(disk.Options{Capacity: 64 << 20})
+		if c.snapshot {
+			fsys = snapshotFS{fsys}
+		}
+		f := openOn(t, fsys)
+		write(t, f, nth(1), random(1, 16*Align))
+		tend := func() error { return f.Space().TendLeftovers(c.kept, 1, func(int64) bool { return true }) }
+		if err := errors.Join(tend(), f.Retire(nth(1)), tend()); err != nil {
+			t.Fatal(err)
+		}
+		if owed := f.Space().Owed(); (owed > 0) != c.snapshot {
+			t.Errorf("%+v: %d bytes are owed", c, owed)
+		}
 	}
 }

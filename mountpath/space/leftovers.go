@@ -118,6 +118,7 @@ func (a *Account) TendLeftovers(accept bool, now int64, due func(since int64) bo
 		if !due(x.since) {
 			continue
 		}
+		a.Expect(x.bytes)
 		if err := a.fs.Remove(name); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}

@@ -4,12 +4,15 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/flow"
 )
 
 // Vacuum copies the live records of a file because removing it then frees more than the copy took. Under a snapshot
 // of btrfs or ZFS the removal frees nothing, so vacuum would fill the disk. The account therefore notes the size of
 // each removed file as *owed*, and every rise of the free space pays for some of that. Copying stops while more than
-// the *allowance* is owed: a quarter of the clients' room, or one volume.
+// the *allowance* is owed: a quarter of the clients' room, or one volume. The compaction of coded sets follows the same rule.
 //
 // The allowance lets vacuum go on where space returns late, as with a commit of btrfs or with snapshots that expire
 // every night. Writes hide a part of a rise, so a rise pays double. If they have hidden too much, a *probe* of one
@@ -30,6 +33,9 @@ const (
 // returns follows whether the space of removed files comes back.
 type returns struct {
 	owed atomic.Int64 // changes under mu
+
+	last    atomic.Int64 // the size of the last removal
+	awaited flow.Rest    // until returnPatience after it
 
 	mu      sync.Mutex
 	since   time.Time // when space last returned, or the allowance was not used up
@@ -55,7 +61,7 @@ func (a *Account) Owed() int64 { return min(a.returns.owed.Load(), a.allowance()
 
 func (a *Account) owesTooMuch() bool { return a.returns.owed.Load() > a.allowance() }
 
-// Expect must precede the removal or truncation of so many bytes of a volume.
+// Expect must precede the removal or truncation of so many bytes of a volume or shard.
 func (a *Account) Expect(bytes int64) {
 	_ = a.Refresh() // or earlier writes would hide the rise; the next Reserve meets an error again
 	r := &a.returns
@@ -65,13 +71,22 @@ func (a *Account) Expect(bytes int64) {
 		r.restart()
 	}
 	r.owed.Add(bytes)
+	r.last.Store(bytes)
+	r.awaited.Begin(returnPatience)
 }
 
 // noteRise is told by how much the free space has changed. Probes and logs keep changing it a little.
 func (a *Account) noteRise(bytes int64) {
 	r := &a.returns
 	owed := r.owed.Load()
-	if owed == 0 || bytes <= min(owed/8, a.piece()) {
+	if owed == 0 {
+		return
+	}
+	noise := min(owed/8, a.piece())
+	if r.awaited.Lasts() { // or many small shards would only ever add to the debt
+		noise = min(noise, r.last.Load()/8)
+	}
+	if bytes <= noise {
 		return
 	}
 	r.mu.Lock()
@@ -102,6 +117,11 @@ func (a *Account) BeginCopy() bool {
 	r.pause *= 2
 	r.probeAt = time.Now().Add(r.pause)
 	return true
+}
+
+// ErrWithheld is the error of work that MayCopy or BeginCopy has refused.
+func ErrWithheld() error {
+	return ais.NounErrorf(ais.Exhausted, ais.NounSpace, "the space of removed files has not come back: a snapshot of the filesystem may hold it")
 }
 
 // probeDue leaves half of the reserve to deletes and to the filesystem's other users.

@@ -57,3 +57,19 @@ func TestCopyingStopsUntilSpaceComesBack(t *testing.T) {
 		want("without the snapshot", true, false)
 	})
 }
+
+func TestSmallFilesPayOffALargeDebt(t *testing.T) {
+	m := newDisk()
+	a := newAccount(t, new(Accounts), m)
+	size := a.piece() / 2
+	a.Expect(16 * size) // writes have hidden this rise
+	for range 16 {
+		occupy(t, m, "/shard", size)
+		a.Expect(size)
+		must(t, m.Remove("/shard"))
+		must(t, a.Refresh())
+	}
+	if owed := a.Owed(); owed > 0 {
+		t.Errorf("%d bytes are owed, although the space of each file has come back", owed)
+	}
+}

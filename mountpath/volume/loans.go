@@ -75,9 +75,16 @@ func (b *batch) markAbandoned(w ais.WriteID) error {
 		if f := b.s.file(x.Place.Volume); f != nil {
 			f.abandoned.Store(true)
 		}
+		if x.Place.Volume.Coded() {
+			b.s.shards.deleted.Add(-x.Place.Size)
+		}
 		return err
 	})
 }
+
+// CodedDeletes returns the bytes of the records in coded sets that the store has stopped pointing to since the start. It
+// leaves out bodies that were given up, and is lower until their extents are dropped.
+func (l Loans) CodedDeletes() int64 { return l.s.shards.deleted.Load() }
 
 // Kept returns the bytes of the emptied volumes and freed shards that stay for a backup.
 func (l Loans) Kept() int64 {

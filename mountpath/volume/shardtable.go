@@ -38,6 +38,8 @@ type shardTable struct {
 	shrunk     map[ais.SetID]int64 // the live bytes that sets have lost
 	shrunkMore bool                // and others have too
 
+	deleted atomic.Int64 // see Loans.CodedDeletes
+
 	forgotten atomic.Uint64 // counts the rows that were deleted; it changes under mu
 }
 
@@ -62,11 +64,13 @@ func (t *shardTable) publish(c *shardChanges) {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	live := t.all.live
 	for code, change := range c.sums {
 		t.sums.add(code, change, +1)
 		t.all = t.all.plus(change, +1)
 		t.buckets[code.bucket] = true
 	}
+	t.deleted.Add(max(0, live-t.all.live)) // a compaction gains in one set what it loses in another
 	for id, change := range c.rows {
 		t.follow(id, &change.before, &change.now)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/disk/disktime"
 	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/mountpath/space"
 	"github.com/ais/ais/mountpath/volume/format"
 )
 
@@ -150,7 +151,7 @@ func (s *Store) vacuum(ctx context.Context, f *file) error {
 		return s.retireVolume(f)
 	}
 	if f.optionalCopy(&row) && !s.space.BeginCopy() {
-		return ais.NounErrorf(ais.Exhausted, ais.NounSpace, "the space of removed files has not come back: a snapshot of the filesystem may hold it")
+		return space.ErrWithheld()
 	}
 	err := v.shorten(ctx)
 	if err == nil {

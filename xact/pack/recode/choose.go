@@ -187,6 +187,19 @@ func waste(s *set, copies int) float64 {
 	return max(0, 1-needed/float64(s.footprint()))
 }
 
+// garbageIn estimates the bytes that compacting some groups would free.
+func (r *rules) garbageIn(groups []group) (bytes int64) {
+	for _, g := range groups {
+		for _, s := range g.sets {
+			part := waste(s, g.goal.copies)
+			if !g.goal.must && s.futile != g.goal && part > r.threshold(s) {
+				bytes += int64(part * float64(s.footprint()))
+			}
+		}
+	}
+	return bytes
+}
+
 func (r *rules) threshold(s *set) float64 {
 	deleted := s.dead > 0 || s.moved
 	switch {

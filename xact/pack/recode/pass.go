@@ -220,6 +220,12 @@ func (p *pass) group(ctx context.Context, g group) error {
 			g.sets[0].rests, g.sets = time.Now().Add(restFailed), g.sets[1:]
 			continue
 		}
+		if !g.goal.must {
+			if err := p.askToCopy(ctx, beginCopyCall); err != nil {
+				p.skipped = cmp.Or(p.skipped, err)
+				return nil
+			}
+		}
 		b := &batch{pass: p, goal: g.goal, listers: map[ais.Slot][]ais.NodeID{}}
 		err := b.replace(ctx, g.sets[:min(most, len(g.sets))])
 		rest := restFailed

@@ -80,6 +80,8 @@ type Recoder struct {
 	due  atomic.Pointer[due]
 	wake chan struct{} // holds a token if Run should survey at once
 
+	compactable atomic.Int64 // see Compactable
+
 	journal journal
 
 	turn        chan struct{}      // holds a token during a survey or a pass, and guards the fields below
@@ -110,6 +112,9 @@ func (r *Recoder) Due() (reason string, percent int) {
 	}
 	return "", 0
 }
+
+// Compactable returns the bytes that an automatic vacuum is about to free in the sets of this owner, as of the last survey.
+func (r *Recoder) Compactable() int64 { return r.compactable.Load() }
 
 // Wake has Run survey the sets now.
 func (r *Recoder) Wake() { flow.Wake(r.wake) }
@@ -156,6 +161,7 @@ func (r *Recoder) look(ctx context.Context) (quiet bool) {
 	r.auto = rules.auto
 	sets, err := r.surveyNext(ctx, nil)
 	if err != nil {
+		r.compactable.Store(0)
 		return true
 	}
 	r.remember(sets)
@@ -164,7 +170,9 @@ func (r *Recoder) look(ctx context.Context) (quiet bool) {
 		r.sweep.hurry()
 	}
 	count, worst, weak := 0, 0.0, false
-	for _, g := range r.dueGroups() {
+	groups := r.feasibleGroups(ctx)
+	r.compactable.Store(rules.garbageIn(groups))
+	for _, g := range groups {
 		count, worst = count+len(g.sets), max(worst, waste(g.sets[0], g.goal.copies))
 		weak = weak || g.goal.repairs()
 	}

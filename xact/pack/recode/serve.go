@@ -26,7 +26,8 @@ var (
 // Routes returns the calls that owners make to a target.
 func (r *Recoder) Routes() []rpc.Route {
 	return []rpc.Route{route(r, surveyCall, r.serveSurvey), route(r, listCall, serveList), route(r, repointCall, serveRepoint),
-		route(r, leaveCall, serveLeave), route(r, freeCall, r.serveFree), route(r, changesCall, r.serveChanges)}
+		route(r, leaveCall, serveLeave), route(r, freeCall, r.serveFree), route(r, changesCall, r.serveChanges),
+		route(r, mayCopyCall, serveCopy((*space.Account).MayCopy)), route(r, beginCopyCall, serveCopy((*space.Account).BeginCopy))}
 }
 
 func route[Q, R any](r *Recoder, m rpc.Method[Q, R], serve func(context.Context, Target, Q) (R, error)) rpc.Route {
