@@ -116,6 +116,10 @@ type Shelf struct {
 	// Closed: it gets no more shards, and Tend moves those that are as safe on another shelf.
 	Closed bool
 
+	// BesideLost: its node has a lost disk, so shards that are rebuilt or moved leave the headroom to clients. The account
+	// cannot tell that a repair is under way: the node knows nothing of the sets that had their only shard on that disk.
+	BesideLost bool
+
 	// Filesystem is equal for shelves that fail together. An empty one shares with no other.
 	Filesystem string
 }

@@ -98,6 +98,10 @@ func describe(shelves []Shelf, why purpose) []diskState {
 	for i, shelf := range shelves {
 		disks[i] = diskState{Dir: shelf.Folder.Dir(), Filesystem: filesystemOf(shelves, i), Leaving: shelf.Leaving,
 			Room: shelf.Folder.RoomFor(priority), Ample: shelf.Folder.RoomFor(space.Client) - shelf.Folder.Space().Total()/hotShare}
+		if account := shelf.Folder.Space(); shelf.BesideLost && priority == space.Restore {
+			spare := account.Room(space.Client) - space.HeadroomOf(account.Total())
+			disks[i].Room = min(disks[i].Room, max(0, spare))
+		}
 		if shelf.Closed {
 			disks[i].Closed = true
 			disks[i].Room = 0
