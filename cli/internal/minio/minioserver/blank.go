@@ -42,17 +42,42 @@ func (r blankRules) check(path string) error {
 		if own == root {
 			return ais.Errorf(ais.Unavailable, "the drive %s is on the root filesystem: is its disk mounted? %s", path, sharedAdvice)
 		}
+		if other := neighbourOf(path); other != "" {
+			return ais.Errorf(ais.Unavailable, "the drive %s shares its filesystem with %s: is its disk mounted? %s", path, other, sharedAdvice)
+		}
 	}
 	for _, e := range entries {
 		// An interrupted first start or a detach may have left the folders of ais.
-		if slices.Contains([]string{"lost+found", StateFolder, ".ais"}, e.Name()) || slices.Contains(placeholders[:], e.Name()) {
+		if e.Name() == StateFolder || e.Name() == ".ais" || isOfBlankDisk(e.Name()) {
 			continue
 		}
 		if name := filepath.Join(path, e.Name()); !e.IsDir() || holdsFiles(name) {
-			return ais.Errorf(ais.Precondition, "the drive %s is not blank: it holds %s. Empty it, or name an empty directory on it", path, name)
+			return ais.Errorf(ais.Precondition, "the drive %s is not blank: it holds %s. Empty it, or take it off the line", path, name)
 		}
 	}
 	return nil
+}
+
+func isOfBlankDisk(name string) bool {
+	return name == "lost+found" || slices.Contains(placeholders[:], name)
+}
+
+// neighbourOf returns something beside a directory in the mount that holds it, or "". That tells the mount point of an absent
+// disk from a folder on a blank one: /srv/disk1 has the neighbour /srv/disk2 until it is mounted, and /mnt/disk1/data has none.
+func neighbourOf(path string) string {
+	dir, err := filepath.EvalSymlinks(path)
+	if err != nil {
+		dir = path
+	}
+	for ; dir != filepath.Dir(dir) && !isMountPoint(dir); dir = filepath.Dir(dir) {
+		entries, _ := os.ReadDir(filepath.Dir(dir)) // the node's user need not be able to list it
+		for _, e := range entries {
+			if e.Name() != filepath.Base(dir) && !isOfBlankDisk(e.Name()) {
+				return filepath.Join(filepath.Dir(dir), e.Name())
+			}
+		}
+	}
+	return ""
 }
 
 // checkFirstStart fails unless all drives are present and blank. localPaths has those of all nodes of this machine.

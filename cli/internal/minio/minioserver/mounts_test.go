@@ -195,6 +195,37 @@ func TestAFirstStartNeedsFilesystemsOfItsOwn(t *testing.T) {
 	r.wantUntouched("two bind mounts")
 }
 
+// The mount points are on a filesystem of their own, as with /srv/disk1 and a mounted /srv.
+func TestAMountPointBelowAnotherFilesystemIsNoDrive(t *testing.T) {
+	r := newRack(t, 2)
+	old, added := filepath.Join(r.host, "disk0"), filepath.Join(r.host, "disk1")
+	r.mount(r.disks[0], old)
+	cluster, _, err := r.start([]string{old})
+	r.must(err)
+	r.unmountAll()
+
+	r.mount(r.disks[1], added)
+	if _, _, err := r.start([]string{old, added}); !ais.IsKind(err, ais.Unavailable) || !strings.Contains(err.Error(), sharedVariable) {
+		t.Errorf("without the old disk: got %v, want a refusal that names %s", err, sharedVariable)
+	}
+	r.unmountAll()
+
+	r.mount(r.disks[0], old)
+	if _, members, err := r.start([]string{old, added}); members != 1 || err != nil {
+		t.Errorf("without the new disk: got %d mountpaths, error %v, want 1", members, err)
+	}
+	r.unmountAll()
+	r.wantUntouched("below another filesystem")
+
+	r.mount(r.disks[0], old)
+	r.mount(r.disks[1], added)
+	folder := filepath.Join(added, "data")
+	r.must(errors.Join(os.Mkdir(folder, 0o755), os.Mkdir(filepath.Join(added, "lost+found"), 0o700)))
+	if got, members, err := r.start([]string{old, folder}); got != cluster || members != 2 || err != nil {
+		t.Errorf("with a folder on the new disk: got cluster %s with %d mountpaths, error %v, want %s with 2", got, members, err, cluster)
+	}
+}
+
 func TestALineMustNameTheOldDrive(t *testing.T) {
 	r := newRack(t, 3)
 	for i, point := range r.points {
