@@ -174,6 +174,16 @@ func TestLoseThenEnable(t *testing.T) {
 	wantServing(t, mustOpen(t, o), map[string]bool{"/d1": true, "/d3": true, "/d2": true}) // /d2 is a new disk
 }
 
+func TestAStartSaysWhyALostMountpathIsMissing(t *testing.T) {
+	m := newDisk(t)
+	s := mustOpen(t, options(m, "/d1", "/d2"))
+	_, err := s.Lose(t.Context(), map[ais.MountpathID]*ais.SlotSet{s.Paths()[1].ID: someSlots()}, 7, true)
+	must(t, err)
+	move(t, m, "/d2", "/aside")
+	s = mustOpen(t, options(m, "/d1", "/d2"))
+	wantKind(t, s.Paths()[1].Err(), ais.Unavailable, "is its disk mounted?")
+}
+
 // All to whom slots were dealt are gone, and one that was lost is there: the target starts, or nobody could tell it to.
 func TestStartWithALostMountpathAlone(t *testing.T) {
 	m := newDisk(t)

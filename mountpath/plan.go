@@ -153,11 +153,14 @@ func (d *decision) takeMembers(authority *identity, found, mine []*finding) (bef
 			r.Path = m.at.dir
 			d.id.Detached = slices.DeleteFunc(d.id.Detached, func(dir string) bool { return dir == r.Path })
 		}
-		if !r.State.Readable() {
+		switch {
+		case r.State == Disabled:
 			m.err = ais.Errorf(ais.Unavailable, "it is %s", r.State)
-		} else if m.at == nil {
+		case m.at == nil:
 			m.err = missingError(r, found)
 			missing = append(missing, m.err.Error())
+		case !r.State.Readable():
+			m.err = ais.Errorf(ais.Unavailable, "it was out of service when the node stopped")
 		}
 		if m.at == nil {
 			m.err = markIfAbsent(m.err, r, found)

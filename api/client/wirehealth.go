@@ -44,7 +44,12 @@ func (n Note) String() string {
 		}
 		sentences = append(sentences, sentence)
 	}
-	return strings.Join(sentences, ". ")
+	for i, sentence := range sentences[:len(sentences)-1] {
+		if !strings.HasSuffix(sentence, "?") {
+			sentences[i] += "."
+		}
+	}
+	return strings.Join(sentences, " ")
 }
 
 // Sentence returns the text with what the step gives up.

@@ -54,7 +54,10 @@ func (c code) notes(texts []string) (all []note) {
 
 // and adds a sentence to the text.
 func (n note) and(format string, args ...any) note {
-	n.text += ". " + fmt.Sprintf(format, args...)
+	if !strings.HasSuffix(n.text, "?") {
+		n.text += "."
+	}
+	n.text += " " + fmt.Sprintf(format, args...)
 	return n
 }
 
