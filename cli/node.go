@@ -125,8 +125,9 @@ func readNodeConfig(c *cobra.Command, s Surroundings) (node.Config, error) {
 	cfg, err := node.ReadConfig(src)
 	if dir := offline.NodeDir(cfg.Dir); cfg.Dir != "" && dir != cfg.Dir {
 		src.Flags["dir"] = []string{dir}
-		return node.ReadConfig(src)
+		cfg, err = node.ReadConfig(src)
 	}
+	cfg.Mountpaths = minioserver.MountpathsOf(cfg.Dir, cfg.Mountpaths)
 	return cfg, err
 }
 

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/ais/ais"
@@ -129,4 +130,15 @@ func RefuseHiddenStore(dir string, mountpaths []string) error {
 		}
 	}
 	return nil
+}
+
+// MountpathsOf corrects the default mountpath of a node whose directory is the StateFolder of a drive. That default is right
+// only on the drive of the first start. Any other drive is a mountpath itself.
+func MountpathsOf(dir string, mountpaths []string) []string {
+	path := filepath.Dir(dir)
+	inside := places(path)[0]
+	if filepath.Base(dir) == StateFolder && slices.Equal(mountpaths, []string{inside}) && !mountpath.Is(disk.OS(), inside) && mountpath.Is(disk.OS(), path) {
+		return []string{path}
+	}
+	return mountpaths
 }
