@@ -4,6 +4,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -81,6 +82,17 @@ func runServer(ctx context.Context, s Surroundings, in minioserver.Input) error 
 	if err := minioserver.BecomeUser(s.Getenv("AIS_RUN_AS")); err != nil {
 		return err
 	}
+	for {
+		if err := runServerOnce(ctx, s, in); !errors.Is(err, errLateHome) {
+			return err
+		}
+	}
+}
+
+// errLateHome says that the server has stopped, because the drive with its directory was mounted during its start.
+var errLateHome = errors.New("the drive with the node's directory is mounted now")
+
+func runServerOnce(ctx context.Context, s Surroundings, in minioserver.Input) error {
 	server, err := minioserver.Translate(ctx, in)
 	switch {
 	case ctx.Err() != nil:
@@ -135,12 +147,23 @@ func runServer(ctx context.Context, s Surroundings, in minioserver.Input) error 
 			greetServer(withPriority(s, s.Stdout, slog.LevelInfo), server, cfg)
 		}
 	}))
+	running, stop := context.WithCancel(ctx)
 	var watching sync.WaitGroup
-	defer watching.Wait()
-	watch, stop := context.WithCancel(ctx)
-	defer stop()
-	watching.Go(func() { firststart.Watch(watch, onDrive) })
-	return runNode(ctx, cfg, around)
+	var lateHome string
+	watching.Go(func() { firststart.Watch(running, onDrive) })
+	watching.Go(func() {
+		if lateHome = server.AwaitLateHome(running); lateHome != "" {
+			stop()
+		}
+	})
+	err = runNode(running, cfg, around)
+	stop()
+	watching.Wait()
+	if lateHome == "" || ctx.Err() != nil {
+		return err
+	}
+	log.Warn("the drive with the node's directory is mounted now: starting again from it", "drive", lateHome)
+	return errLateHome
 }
 
 func configureServer(ctx context.Context, s Surroundings, server *minioserver.Server) (node.Config, error) {

@@ -23,11 +23,9 @@ import (
 	"github.com/ais/ais/internal/transport/join"
 )
 
-// Admit waits until a node without state is to found a cluster, or has the certificate of one. listen opens the public
-// port for that time. waiting gets the reason why the node has no cluster yet, and "" at the end.
-func (m *Member) Admit(ctx context.Context, listen func(context.Context) (net.Listener, error), waiting func(why string)) error {
-	members, err := m.bootstrap(ctx, listen, waiting)
-	if err == nil && m.Dir.Joining() {
+// Admit follows Bootstrap, and waits until a node that is to join has the certificate of its cluster.
+func (m *Member) Admit(ctx context.Context, members []string) (err error) {
+	if m.Dir.Joining() {
 		err = m.admission(ctx, members)
 	}
 	for _, p := range m.peers() {
@@ -52,9 +50,10 @@ func (m *Member) bootstrapPhase() discovery.Phase {
 	return discovery.Member
 }
 
-// bootstrap waits until this node is to found a cluster or to join one, and leaves that in record.Forming. It returns
-// the public addresses of the members that have answered.
-func (m *Member) bootstrap(ctx context.Context, listen func(context.Context) (net.Listener, error), waiting func(string)) (members []string, err error) {
+// Bootstrap waits until this node is to found a cluster or to join one, and leaves that in record.Forming. It returns
+// the public addresses of the members that have answered. listen opens the public port for that time. waiting gets the reason
+// why the node has no cluster yet, and "" at the end.
+func (m *Member) Bootstrap(ctx context.Context, listen func(context.Context) (net.Listener, error), waiting func(string)) (members []string, err error) {
 	phase := m.bootstrapPhase()
 	if phase == discovery.Member && m.Dir.Joining() {
 		m.Log.Warn("this node has lost its control state and waits for a running member of its cluster", "cluster", m.Dir.Record.Cluster,

@@ -30,17 +30,6 @@ func (m *Member) NewFinder() *discovery.Finder {
 	return m.finder
 }
 
-// Stranger returns the answer of a configured address at which a member of another cluster runs, if no member of this one answers.
-func (m *Member) Stranger(ctx context.Context) (_ discovery.Answer, found bool) {
-	own := m.Dir.Record.Cluster
-	answers := m.discovery.AskAll(ctx, m.Dir.Contacts(), nil)
-	i := slices.IndexFunc(answers, func(a discovery.Answer) bool { return a.Cluster != 0 && a.Cluster != own && a.IsMemberOf(a.Cluster) })
-	if i < 0 || slices.ContainsFunc(answers, func(a discovery.Answer) bool { return a.IsMemberOf(own) }) {
-		return discovery.Answer{}, false
-	}
-	return answers[i], true
-}
-
 // noteFound records where a member is. If the map lacks that member, the control state is pulled from it rather than from
 // a stranger whose answer CheckSender would refuse.
 func (m *Member) noteFound(s discovery.Status) {

@@ -28,6 +28,7 @@ import (
 	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/internal/transport/clusterca"
 	"github.com/ais/ais/internal/transport/join"
+	"github.com/ais/ais/target/restorecheck"
 )
 
 // Config is what a node says of itself, and what it founds a cluster with.
@@ -43,7 +44,7 @@ type Config struct {
 	// Size is that of a target; shared tells whether some of its mountpaths are on one filesystem.
 	Size func() (weight, capacityMiB uint32, shared bool)
 	// Probe makes a call that changes nothing, and that a peer answers only for the nodes in its map.
-	Probe func(context.Context, rpc.Caller) error
+	Probe func(context.Context, rpc.Caller) (restorecheck.Recollection, error)
 
 	RootAccessKey, RootSecretKey string
 	Announce                     io.Writer // gets a generated root key; nil: a file in the directory does

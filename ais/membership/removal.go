@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/nodenet"
 	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/target/restorecheck"
 )
 
 const (
@@ -48,18 +49,37 @@ func (m *Member) FollowRemoval(ctx context.Context) error {
 }
 
 // checkRemoval calls some of the hosts, other ones in each round. It returns a RemovedError if the refusal of one proves
-// the removal, and none takes this node for a member.
+// the removal, and none takes this node for a member. If only its seat was removed, the node joins again.
 func (m *Member) checkRemoval(ctx context.Context, hosts []string, round int) error {
 	if len(hosts) == 0 {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, removalAskMax)
+	asking, cancel := context.WithTimeout(ctx, removalAskMax)
 	defer cancel()
 	batches := slices.Collect(slices.Chunk(hosts, removalPeers))
 	hosts = batches[round%len(batches)]
-	answers := flow.Map(len(hosts), len(hosts), func(i int) error { return m.Probe(ctx, nodenet.At(m.Network, hosts[i])) })
+	remembered := make([]restorecheck.Recollection, len(hosts))
+	answers := flow.Map(len(hosts), len(hosts), func(i int) (err error) {
+		remembered[i], err = m.Probe(asking, nodenet.At(m.Network, hosts[i]))
+		return err
+	})
+	if i := slices.IndexFunc(remembered, m.isUnseated); i >= 0 {
+		m.Log.Warn("the cluster knows this node by another of its directories: joining again")
+		if err := m.joinAt(ctx, hosts[i]); err != nil {
+			m.Log.Warn("cannot join yet", "err", err)
+		}
+	}
 	if slices.Contains(answers, nil) || !slices.ContainsFunc(answers, m.State.ProvesRemoval) {
 		return nil
 	}
 	return RemovedError{m.State.Self(), m.State.View().Cluster().ID}
+}
+
+// isUnseated reports whether a peer has a newer map, in which an earlier process of this node has another seat. This one gets
+// no lease then. An 'ais server' has one directory on each drive from which it has started, and returns to an older one if the
+// newer is absent. A join that a peer has held for want of a quorum can also outlast the process that asked for it.
+func (m *Member) isUnseated(r restorecheck.Recollection) bool {
+	view := m.State.View()
+	current := r.Generation == view.Map().Generation() && r.Index >= view.Index()
+	return current && r.Seat != 0 && r.Seat != m.Dir.Boot.Seat && r.Epoch < m.Dir.Epoch() && !m.Dir.Joining()
 }

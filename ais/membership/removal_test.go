@@ -3,13 +3,18 @@ package membership
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"testing"
 	"testing/synctest"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/ais/nodedir"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/nodenet"
+	"github.com/ais/ais/cmap/raftlog"
 	"github.com/ais/ais/internal/rpc"
+	"github.com/ais/ais/target/restorecheck"
 	"github.com/ais/ais/test/nodetest"
 )
 
@@ -26,9 +31,9 @@ func TestOnlyACurrentPeerProvesRemoval(t *testing.T) {
 			n.State.Handle(n.Mux, ping.Handle(func(context.Context, ais.NodeID, rpc.None) (rpc.None, error) { return rpc.None{}, nil }))
 		}
 		c.Start()
-		m := &Member{State: self.State, Config: Config{Network: self.Network, Probe: func(ctx context.Context, via rpc.Caller) error {
+		m := &Member{State: self.State, Config: Config{Network: self.Network, Probe: func(ctx context.Context, via rpc.Caller) (restorecheck.Recollection, error) {
 			_, err := ping.Call(ctx, via, 0, rpc.None{})
-			return err
+			return restorecheck.Recollection{}, err
 		}}}
 		want := func(what string, removed bool, peers ...*nodetest.Node) {
 			t.Helper()
@@ -49,6 +54,41 @@ func TestOnlyACurrentPeerProvesRemoval(t *testing.T) {
 		c.Apply(control.NodeForget{ID: 4})
 		want("a peer without a lease", false, leaseless)
 		want("a current peer", true, stale, leaseless, current)
+	})
+}
+
+func TestANodeJoinsAgainIfTheMapHasTheSeatOfAnEarlierProcess(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const ownSeat, otherSeat, ownEpoch = 7, 8, 5
+		c := nodetest.New(t, 2)
+		self, peer := c.Nodes[0], c.Nodes[1]
+		var asked ais.SeatID
+		nodenet.Serve(peer.Mux, nodenet.Anyone, joinMethod.HandlePeer(func(_ context.Context, _ rpc.Peer, n cmap.Node) ([]cmap.Node, error) {
+			asked = n.Seat
+			return nil, nil
+		}))
+		c.Start()
+		host, _ := self.Network.Find(peer.Peer.Node)
+		index, generation := self.State.View().Index(), self.State.Map().Generation()
+		dir := &nodedir.Dir{Record: nodedir.Record{Node: self.Peer.Node, Epoch: ownEpoch}, Boot: &raftlog.Boot{Seat: ownSeat, Snapshot: raftlog.Snapshot{Index: 1}}}
+		dir.Roles = ais.RoleProxy
+		for remembered, want := range map[*restorecheck.Recollection]ais.SeatID{
+			{Generation: generation, Index: index, Seat: otherSeat, Epoch: ownEpoch - 1}:     ownSeat,
+			{Generation: generation, Index: index, Seat: ownSeat, Epoch: ownEpoch - 1}:       0,
+			{Generation: generation, Index: index, Seat: otherSeat, Epoch: ownEpoch + 1}:     0, // a later process has replaced this one
+			{Generation: generation, Index: index - 1, Seat: otherSeat, Epoch: ownEpoch - 1}: 0,
+			{Generation: generation + 1, Index: index, Seat: otherSeat, Epoch: ownEpoch - 1}: 0,
+			{Generation: generation, Index: index}:                                           0, // it was removed
+		} {
+			m := &Member{State: self.State, Config: Config{Dir: dir, Network: self.Network, Log: slog.New(slog.DiscardHandler),
+				Size:  func() (uint32, uint32, bool) { return 0, 0, false },
+				Probe: func(context.Context, rpc.Caller) (restorecheck.Recollection, error) { return *remembered, nil }}}
+			asked = 0
+			if err := m.checkRemoval(t.Context(), []string{host}, 0); err != nil || asked != want {
+				t.Errorf("%+v: got a join with seat %d, error %v, want seat %d", *remembered, asked, err, want)
+			}
+		}
 	})
 }
 

@@ -2,10 +2,12 @@ package node
 
 import (
 	"context"
+	"errors"
+	"time"
 
-	"github.com/ais/ais"
 	"github.com/ais/ais/ais/provision"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/proxy/clusterstatus"
 )
 
@@ -42,19 +44,37 @@ func (n *node) whileProbed(g *group, step func(*group) error) (err error) {
 	return err
 }
 
-// refuseOtherCluster stops a server that is a cluster of its own, if its new line names a host of another one. Both would
-// otherwise serve, each with its own objects.
-func (n *node) refuseOtherCluster(ctx context.Context) error {
-	if !n.onLineOfHosts() || n.dir.EmptyLog() || len(n.dir.Record.Peers) > 0 {
-		return nil
+// awaitDrives passes liveness probes while the node waits for drives, or for the hosts of its line.
+func (n *node) awaitDrives(ctx context.Context) (err error) {
+	waiting := func(why string) {
+		n.health.SetWaiting(why)
+		if why != "" && n.onLineOfHosts() {
+			n.surroundings.started()
+		}
 	}
-	other, found := n.member.Stranger(ctx)
-	if !found {
-		return nil
+	n.answerProbesDuring(ctx, func() { err = n.dir.AwaitDrives(ctx, waiting) })
+	return err
+}
+
+// askLineEvery is how often a server that runs alone asks the hosts of its line.
+const askLineEvery = 5 * time.Second
+
+// errHasPeers makes a node start again, which compares its state with that of its peers.
+var errHasPeers = errors.New("a host of the line is a member of this cluster, but not in this node's map")
+
+// watchLine ends a server that takes itself to be alone, once a member of its cluster answers. A server that was rolled back
+// to a snapshot cannot know that, and may have started before its peers.
+func (n *node) watchLine(ctx context.Context) error {
+	alone := func() bool { return len(n.state.Map().Nodes()) == 1 }
+	for alone() && flow.Poll(ctx, askLineEvery) {
+		line, _ := n.dir.AskLine(ctx, n.dir.Record.Cluster, n.dir.Record.Node) // another cluster is for its own hosts to refuse
+		if len(line.Members) > 0 && alone() {
+			n.log.Warn("starting again", "reason", errHasPeers, "host", line.Members[0].Addresses.Public)
+			return errHasPeers
+		}
 	}
-	return ais.Errorf(ais.Precondition, "the drives of this host belong to cluster %s, but %s on its line runs cluster %s, and two stores cannot be merged. "+
-		"To keep both, start this host on its old line, and copy its objects with 'ais import REMOTE'. To join, give it blank drives",
-		n.dir.Record.Cluster, other.Address, other.Cluster)
+	<-ctx.Done()
+	return nil
 }
 
 // provision applies the plan of the surroundings, if there is one.

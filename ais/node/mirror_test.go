@@ -11,9 +11,11 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/ais/mirror"
+	"github.com/ais/ais/ais/nodedir"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/consensus"
 	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/target/restorecheck"
 )
 
 // onDrives returns a node whose directory and mountpaths are side by side.
@@ -166,6 +168,30 @@ func TestAFailedSuccessionNeverWins(t *testing.T) {
 	n = start(t, second)
 	defer n.stop()
 	n.wantRevocation(true)
+}
+
+func TestNoMirrorBringsBackALogThatWasGivenUp(t *testing.T) {
+	t.Parallel()
+	cfg := onDrives(t, 2)
+	start(t, cfg).stop()
+	onLine := cfg.dir(realMachine(), slog.New(slog.DiscardHandler))
+	onLine.Bootstrap = []string{"node1:9000", "node2:9000"}
+	onLine.AskLine = func(context.Context, ais.ClusterID, ais.NodeID) (nodedir.Line, error) { return nodedir.Line{}, nil }
+	for name, giveUp := range map[string]func() error{
+		"restored": func() error { return nodedir.RejoinRestored(onLine, restorecheck.Error{}) },
+		"outdated": func() error { return nodedir.LeaveGeneration(onLine, 2) },
+	} {
+		mustSucceed(t, os.Remove(filepath.Join(cfg.Dir, "mirrored")))
+		mustSucceed(t, giveUp())
+		dir, err := nodedir.Lock(onLine)
+		mustSucceed(t, err)
+		mustSucceed(t, dir.AwaitDrives(t.Context(), func(string) {}))
+		mustSucceed(t, dir.LoadToStart(t.Context()))
+		if !dir.Joining() {
+			t.Errorf("%s: the node has its old state again", name)
+		}
+		mustSucceed(t, dir.Close())
+	}
 }
 
 func TestADriveThatHasMissedChangesDoesNotStartAlone(t *testing.T) {

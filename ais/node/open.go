@@ -70,7 +70,7 @@ func (n *node) open(g *group) error {
 
 // openDir finds out who this node is and of which cluster, and opens its mountpaths.
 func (n *node) openDir(g *group) error {
-	if err := n.dir.AwaitDrives(g.ctx, n.health.SetWaiting); err != nil {
+	if err := n.awaitDrives(g.ctx); err != nil {
 		return err
 	}
 	if err := n.dir.CheckSecret(); err != nil {
@@ -101,13 +101,14 @@ func (n *node) openDir(g *group) error {
 		Addresses: cmap.Addresses{Public: c.advertised(c.Listen), Cluster: c.advertisedToNodes(c.Cluster), Gossip: c.advertisedToNodes(c.Gossip)},
 		TLS:       c.TLSCert != "", Size: n.disks.Weigher.Size, RootAccessKey: c.RootAccessKey, RootSecretKey: c.RootSecretKey,
 		Probe: restorecheck.Probe, Announce: n.surroundings.Announce, ProbedAsMinIO: n.surroundings.ProbedOnPublicPort, Log: n.log})
-	if err := n.refuseOtherCluster(g.ctx); err != nil {
-		return err
-	}
 	if n.hasPeers() {
 		n.surroundings.started()
 	}
-	if err := n.member.Admit(g.ctx, n.listenEarly, n.health.SetWaiting); err != nil {
+	members, err := n.member.Bootstrap(g.ctx, n.listenEarly, n.health.SetWaiting)
+	if err != nil {
+		return err
+	}
+	if err := n.whileProbed(g, func(g *group) error { return n.member.Admit(g.ctx, members) }); err != nil {
 		return err
 	}
 	if err := n.dir.RecordSecret(); err != nil {
@@ -183,6 +184,9 @@ func (n *node) openCluster(g *group) error {
 	g.start("removal", controlPhase, n.member.FollowRemoval)
 	if n.interim != nil {
 		return nil
+	}
+	if n.onLineOfHosts() && len(n.dir.Record.Peers) == 0 {
+		g.start("hosts of the line", controlPhase, n.watchLine)
 	}
 	g.start("incarnation", controlPhase, n.standing.FollowIncarnation)
 	if err := n.awaitSupportedLevel(g.ctx); err != nil {

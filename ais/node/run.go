@@ -117,7 +117,7 @@ func Run(ctx context.Context, cfg Config, s Surroundings) error {
 			err = nodedir.RejoinRestored(cfg.dir(s.machine(), s.Log), restored)
 		case errors.Is(err, primary.ErrForceNew):
 			err = nodedir.ForceNew(ctx, cfg.dir(s.machine(), s.Log), "", 0, s.AsOwner, nil) // the running node has asked its peers
-		case errors.Is(err, errOtherProcess):
+		case errors.Is(err, errOtherProcess), errors.Is(err, errHasPeers):
 			err = nil
 		case errors.As(err, &newer):
 			err = nodedir.LeaveGeneration(cfg.dir(s.machine(), s.Log), newer.Newer)
@@ -324,7 +324,9 @@ func newRegistry(version string) *prometheus.Registry {
 // lock makes the node's directory and takes it for this process.
 func (n *node) lock() (err error) {
 	cfg := n.cfg.dir(n.machine, n.log)
-	cfg.OnLine = n.onLineOfHosts()
+	if n.onLineOfHosts() {
+		cfg.AskLine = membership.AskLine(cfg, n.cfg.advertised(n.cfg.Listen), n.cfg.TLSCert != "")
+	}
 	if n.dir, err = nodedir.Lock(cfg); err == nil {
 		n.closers = append(n.closers, n.dir.Close)
 	}

@@ -65,5 +65,5 @@ func serveStarting(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "application/xml")
 	w.Header().Set("Retry-After", "1")
 	w.WriteHeader(http.StatusServiceUnavailable)
-	_, _ = io.WriteString(w, "<Error><Code>ServiceUnavailable</Code><Message>ais is starting: it is opening its disks.</Message></Error>") // the client may be gone
+	_, _ = io.WriteString(w, "<Error><Code>ServiceUnavailable</Code><Message>ais is starting: it is opening its disks, or waits for disks or hosts that its log names.</Message></Error>") // the client may be gone
 }

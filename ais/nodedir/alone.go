@@ -45,6 +45,7 @@ func (d *Dir) LoadToStart(ctx context.Context) error {
 	if d.succession.heir != nil {
 		d.Record.Peers = nil // the record trails the map
 	}
+	d.Record.Peers = append(d.Record.Peers, d.succession.peers...)
 	lostLog := ais.IsKind(err, ais.Corrupt) || err == nil && d.EmptyLog()
 	if d.succession.heir == nil && lostLog {
 		d.succession.heir = d.heirOfLog()

@@ -32,7 +32,7 @@ type Config struct {
 	Path                  string
 	Roles                 ais.Roles
 	Join, Bootstrap       []string
-	OnLine                bool // Bootstrap is from an 'ais server', whose line may name hosts long before they join
+	AskLine               AskLine // nil unless Bootstrap is from an 'ais server', whose line may name hosts long before they join
 	Secret, FormerSecret  string
 	Mountpaths            []string // of both pools
 	Capacity              []string // those of them that are listed for the capacity pool
@@ -177,8 +177,7 @@ func (d *Dir) Load() (err error) {
 		return err
 	}
 	if !d.knowsOthers() {
-		return ais.Errorf(ais.Corrupt, "%w; pass --join to get the control state from another node, or restore it with "+
-			"'ais cluster force-new --dir %s --snapshot FILE'; each mountpath has a copy in .ais/control", err, d.Path)
+		return ais.Errorf(ais.Corrupt, "%w; pass --join to get the control state from another node, or %s", err, d.restoreAdvice())
 	}
 	aside, asideErr := raftlog.SetAside(d.FS, logDir(d.Path))
 	if asideErr != nil {
@@ -187,6 +186,17 @@ func (d *Dir) Load() (err error) {
 	d.Log.Error("the control log is damaged: setting it aside and rejoining as a non-voter", "aside", aside, "err", err)
 	d.RaftLog, d.Boot, err = raftlog.Open(d.logOptions())
 	return err
+}
+
+// restoreAdvice names the mountpaths too, because force-new takes a lost directory without them for an empty installation.
+func (c *Config) restoreAdvice() string {
+	command := "ais cluster force-new --dir " + c.Path + " --snapshot FILE"
+	for _, dir := range c.Mountpaths {
+		if !slices.Contains(c.Capacity, dir) {
+			command += " --mountpath " + dir
+		}
+	}
+	return "restore it with '" + command + "'; each mountpath has a copy in .ais/control"
 }
 
 // knowsOthers reports whether the configuration or the record names a node other than this one. A mirror that has
@@ -199,7 +209,7 @@ func (d *Dir) knowsOthers() bool {
 func (c *Config) namesOthers() bool { return len(c.Join) > 0 || len(c.Bootstrap) > 1 }
 
 // reliesOnOthers reports whether the configuration rules out that this node is the whole of a cluster in use.
-func (c *Config) reliesOnOthers() bool { return c.namesOthers() && !c.OnLine }
+func (c *Config) reliesOnOthers() bool { return c.namesOthers() && c.AskLine == nil }
 
 func logDir(dir string) string { return filepath.Join(dir, "control") }
 
@@ -235,7 +245,7 @@ func (d *Dir) Identify(ctx context.Context) error {
 	// The log is new, and nobody is named to join: either this is a new cluster, or the state is lost.
 	if !d.Record.Forming && len(d.Record.Peers) == 0 {
 		return ais.Errorf(ais.Corrupt, "node %s of cluster %s has lost its control state (%s): pass --join to get it from the other nodes, "+
-			"or restore it from a copy with 'ais cluster force-new --dir %s'", d.Record.Node, d.Record.Cluster, logDir(d.Path), d.Path)
+			"or %s", d.Record.Node, d.Record.Cluster, logDir(d.Path), d.restoreAdvice())
 	}
 	if d.Record.Forming && d.Record.Cluster == 0 {
 		d.Record.Cluster = ais.ClusterID(randomID())

@@ -1,5 +1,5 @@
 // Package nodedir keeps who a node is in the node's directory, and decides at a start whether the node is new, is known, or
-// has lost its state. It talks to no other node.
+// has lost its state. It talks to no other node, except through Config.AskLine.
 //
 //	lock                    held for as long as the process uses the directory
 //	node.json               the node's ids, its epoch and its peers (Record)

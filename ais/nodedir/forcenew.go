@@ -248,7 +248,7 @@ func LeaveGeneration(c Config, newer ais.Generation) error {
 	if err := r.write(c.Machine.FS, c.Path); err != nil {
 		return err
 	}
-	aside, err := raftlog.SetAside(c.Machine.FS, logDir(c.Path))
+	aside, err := c.giveUpLog()
 	if err != nil {
 		return err
 	}
@@ -261,9 +261,18 @@ func RejoinRestored(c Config, found restorecheck.Error) error {
 	if err := found.Save(c.Machine.FS, c.Path); err != nil || found.DisksOnly {
 		return err
 	}
-	aside, err := raftlog.SetAside(c.Machine.FS, logDir(c.Path))
+	aside, err := c.giveUpLog()
 	if err == nil {
 		c.Log.Warn("this node was restored to an earlier state and joins again; if it was the only voter, run 'ais cluster force-new' on another node", "aside", aside)
 	}
 	return err
+}
+
+// giveUpLog sets aside a log that other nodes have shown to be outdated. Its mirrors are outdated with it.
+func (c *Config) giveUpLog() (aside string, _ error) {
+	d := Dir{Config: *c, FS: c.Machine.FS}
+	if err := d.writeStamp(chosenStamp); err != nil {
+		return "", err
+	}
+	return raftlog.SetAside(c.Machine.FS, logDir(c.Path))
 }

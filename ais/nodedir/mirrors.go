@@ -32,6 +32,7 @@ type Mirrors struct {
 	dir    *Dir
 	log    *raftlog.Log
 	keeper *mirror.Keeper
+	self   ais.NodeID
 	epoch  ais.Epoch       // of this start
 	begins <-chan struct{} // a write of the log does
 
@@ -53,7 +54,7 @@ func (d *Dir) OpenMirrors() error {
 	if err != nil {
 		return err
 	}
-	m := &Mirrors{dir: d, log: d.RaftLog, keeper: mirror.NewKeeper(d.Disks.Paths, d.Log), epoch: d.Record.Epoch, files: map[string]string{}}
+	m := &Mirrors{dir: d, log: d.RaftLog, keeper: mirror.NewKeeper(d.Disks.Paths, d.Log), self: d.Record.Node, epoch: d.Record.Epoch, files: map[string]string{}}
 	if d.succession.stamp != 0 {
 		if err := m.stamp(); err != nil {
 			return err
@@ -71,7 +72,8 @@ func (m *Mirrors) Follow(v *control.View) {
 		return
 	}
 	m.followed.Store(uint64(v.Index()))
-	m.alone.Store(len(v.Map().Nodes()) == 1)
+	nodes := v.Map().Nodes()
+	m.alone.Store(len(nodes) == 1 && nodes[0].ID == m.self) // the first states of a node that joins have only the founder
 	m.allowed.Store(v.Level() >= feature.MirroredDirectory)
 }
 

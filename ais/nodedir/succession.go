@@ -38,7 +38,7 @@ import (
 
 const (
 	stampBase = "mirrored"
-	// chosenStamp is that of a state which force-new has put into the directory.
+	// chosenStamp is that of a directory whose log was replaced or set aside on purpose. No mirror succeeds it.
 	chosenStamp = ais.EpochMax + 1
 	// absentMax is the number of drives without which a sole node starts.
 	absentMax = 2
@@ -49,6 +49,8 @@ const (
 // succession is what a start has found on the drives.
 type succession struct {
 	stamp   ais.Epoch        // of the directory; 0: none
+	owner   mountpath.Owner  // of the drives; zero before the first start
+	peers   []Peer           // those that the record lacks, and the line has shown
 	mirrors []*mirror.Mirror // those with the highest stamp, unless the directory has a higher one
 	present int              // the drives in service that answer, and the directory if it is on none of them
 	absent  []string         // the other drives in service
@@ -99,15 +101,24 @@ func (d *Dir) AwaitDrives(ctx context.Context, waiting func(why string)) (err er
 		if d.succession, err = d.findMirrors(ctx, record, d.succession.stamp); err != nil {
 			return err
 		}
-		why := d.succession.obstacle()
-		if why == "" || d.Origin() == Declared {
+		why, err := d.askLine(ctx, record)
+		if err != nil {
+			return err
+		}
+		message, hint := "waiting for the other hosts", "start them; if they have never joined, or are gone for good, take them off the line"
+		if obstacle := d.succession.obstacle(); obstacle != "" && d.Origin() != Declared {
+			why = obstacle
+			message = "waiting for drives"
+			hint = "mount them; if they are gone for good, stop the node, run 'ais cluster mark-restored " + d.Path +
+				"', start it, and check with 'ais key ls' that no revoked key is back"
+		}
+		if why == "" {
 			return errors.Join(d.inheritSecret(), d.succeed())
 		}
 		waiting(why)
 		if time.Since(reminded) >= remindEvery {
 			reminded = time.Now()
-			d.Log.Warn("waiting for drives", "reason", why, "hint", "mount them; if they are gone for good, stop the node, "+
-				"run 'ais cluster mark-restored "+d.Path+"', start it, and check with 'ais key ls' that no revoked key is back")
+			d.Log.Warn(message, "reason", why, "hint", hint)
 		}
 		if err := flow.Sleep(ctx, time.Second); err != nil {
 			return err
@@ -123,7 +134,7 @@ func (d *Dir) findMirrors(ctx context.Context, record Record, stamp ais.Epoch) (
 	if err != nil {
 		return succession{}, err
 	}
-	s := succession{stamp: stamp}
+	s := succession{stamp: stamp, owner: drives.Owner}
 	isNested := func(l mountpath.Listed) bool { return d.isNestedWith(l.Dir) }
 	if stamp != 0 && !slices.ContainsFunc(drives.Present, isNested) {
 		s.present++

@@ -30,10 +30,9 @@ func Recall(ctx context.Context, hosts []string, at func(host string) rpc.Caller
 	return slices.Concat(replies...)
 }
 
-// Probe asks a peer as Recall does, and returns only the error.
-func Probe(ctx context.Context, peer rpc.Caller) error {
-	_, err := recallCall.Call(ctx, peer, 0, rpc.None{})
-	return err
+// Probe asks one peer as Recall does.
+func Probe(ctx context.Context, peer rpc.Caller) (Recollection, error) {
+	return recallCall.Call(ctx, peer, 0, rpc.None{})
 }
 
 // RecallRoute answers Recall. state returns this node's map, its control index and the voters.

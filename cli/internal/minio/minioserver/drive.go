@@ -61,7 +61,11 @@ func (s *Server) readDrives(ctx context.Context, root string) error {
 	}
 	rules := blankRules{root: cmp.Or(root, "/"), shared: shared}
 	s.listDrives(drives, rules)
-	if !several || slices.ContainsFunc(drives, func(d drive) bool { return d.holdsStore() }) {
+	if !several {
+		return nil
+	}
+	if slices.ContainsFunc(drives, func(d drive) bool { return d.holdsStore() }) {
+		s.empty = emptyAmong(drives)
 		return nil
 	}
 	s.Mountpaths = slices.Clone(paths)

@@ -7,8 +7,12 @@ import (
 	"context"
 	"path/filepath"
 	"slices"
+	"time"
 
+	"github.com/ais/ais"
+	"github.com/ais/ais/ais/nodedir"
 	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/flow"
 )
 
 // workingHome is home among the drives that take a write, if one of those has a mountpath. A drive that is dying may still
@@ -64,4 +68,25 @@ func home(drives []drive) *drive {
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.record.Epoch, b.record.Epoch))
 	})
 	return &best
+}
+
+// emptyAmong returns the drives that may be mount points of absent disks.
+func emptyAmong(drives []drive) (paths []string) {
+	for _, d := range drives {
+		if !d.hasRecord && !d.holdsStore() && !ais.IsKind(d.err, ais.Unavailable) { // that one hangs
+			paths = append(paths, d.path)
+		}
+	}
+	return paths
+}
+
+// AwaitLateHome returns a drive that was absent at Translate, and has the node's directory. The node should then start again
+// from that one, whose log may be needed for a quorum. It returns "" once the node has entered its cluster without it, or ctx ends.
+func (s *Server) AwaitLateHome(ctx context.Context) string {
+	for len(s.empty) > 0 && !nodedir.HasEntered(disk.OS(), filepath.Join(s.Dir, StateFolder)) && flow.Poll(ctx, time.Second) {
+		if late := home(lookAtAll(ctx, s.empty)); late.entered {
+			return late.path
+		}
+	}
+	return ""
 }

@@ -46,6 +46,7 @@ type Server struct {
 	line  line
 	self  endpoint   // zero if the line has no URLs
 	local []endpoint // the nodes of this machine
+	empty []string   // the drives that showed nothing of the store, although others did
 }
 
 // Getenv returns a variable of the process or of its file of variables.
