@@ -1,6 +1,7 @@
 package target
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -24,11 +25,21 @@ func (s *script) withOneDiskEach(nodes int) {
 	s.settleMap()
 }
 
-func (s *script) wantTooFewDisks(put *clientCall, step string) {
+func (s *script) wantTooFewDisks(put *clientCall, cause string) {
 	s.t.Helper()
 	<-put.done
-	if !ais.IsKind(put.err, ais.Unavailable) || ais.NounOf(put.err) != ais.NounCopies || !strings.Contains(put.err.Error(), step) || !strings.Contains(put.err.Error(), "min_copies=1") {
-		s.t.Fatalf("write of %q: got %v, want a refusal that names %q and min_copies=1\n%s", put.value, put.err, step, s.picture())
+	if !ais.IsKind(put.err, ais.Unavailable) || ais.NounOf(put.err) != ais.NounCopies || !strings.Contains(put.err.Error(), cause) {
+		s.t.Fatalf("write of %q: got %v, want a refusal that names %q\n%s", put.value, put.err, cause, s.picture())
+	}
+	wantSafeAdvice(s.t, put.err)
+}
+
+// wantSafeAdvice checks the error of a request that a disk's absence has failed. Only the status knows whether the disk will return.
+func wantSafeAdvice(t testing.TB, err error) {
+	t.Helper()
+	text := fmt.Sprint(err)
+	if !strings.Contains(text, "ais show cluster") || strings.Contains(text, "forget") || strings.Contains(text, "min_copies") {
+		t.Errorf("got %q, want it to point to the status, and to advise giving up nothing", text)
 	}
 }
 
@@ -42,10 +53,10 @@ func TestOneOfTwoNodesTakesNoWriteUntilTheOtherIsGivenUp(t *testing.T) {
 				runScript(t, 1, copies, func(s *script) {
 					s.withOneDiskEach(2)
 					s.kill(2)
-					s.wantTooFewDisks(s.startPut(3, "down"), "decommission or forget")
+					s.wantTooFewDisks(s.startPut(3, "down"), "a node is away")
 					s.setState(cmap.Out, 2)
 					s.settleMap()
-					s.wantTooFewDisks(s.startPut(3, "out"), "decommission or forget")
+					s.wantTooFewDisks(s.startPut(3, "out"), "a node is away")
 					s.wantValue("old", 3)
 					giveUp(s)
 					s.wantAcknowledged(s.startPut(3, "new"))
@@ -109,9 +120,9 @@ func TestOneOfTwoDisksTakesNoWriteUntilTheOtherIsRefilledOrForgotten(t *testing.
 		resilvering.Store(false)
 		lost := s.loseFirstDisk(1)
 		s.settleMap()
-		s.wantTooFewDisks(s.startPut(1, "lost"), "detach or forget")
+		s.wantTooFewDisks(s.startPut(1, "lost"), "a disk is away")
 		s.enable(1, lost)
-		s.wantTooFewDisks(s.startPut(1, "returned"), "wait for its resilver")
+		s.wantTooFewDisks(s.startPut(1, "returned"), "its resilver has not ended")
 		resilvering.Store(true)
 		s.sleep(2 * townLife)
 		s.wantAcknowledged(s.startPut(1, "refilled"))

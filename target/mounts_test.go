@@ -207,6 +207,7 @@ func TestDiskIsLostAndComesBack(t *testing.T) {
 		}
 		_, err := r.read(b, name, nil)
 		wantError(t, "get of what lay on the lost disk", err, ais.Unavailable, ais.NounLost)
+		wantSafeAdvice(t, err)
 		switch missed % 3 {
 		case 0:
 			r.put(b, name, []byte("new"))

@@ -89,7 +89,7 @@ func TestPausedDiskThatIsGivenUpIsRebuilt(t *testing.T) {
 	}
 }
 
-// A block device answers ais.NounLost with a medium error, and the message advises to forget the disk.
+// A block device answers ais.NounLost with a medium error.
 func TestOnlyCopyOnAPausedDiskIsNotLost(t *testing.T) {
 	r, b, all := filled(t, 30)
 	id := r.disks.Disks()[r.index("/mnt/b")].Path.ID

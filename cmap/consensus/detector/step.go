@@ -215,7 +215,7 @@ func (j *Judge) whyNotOut(n *node, nodes []*node) string {
 		return fmt.Sprintf("no target is marked out: %d of %d went down within %s of one another, more than %d %%", fell, targets, j.cfg.OutAfter, j.cfg.Brake)
 	}
 	if remaining(nodes) < 2 {
-		return fmt.Sprintf("node %s is not marked out, because fewer than two targets would remain: start it, add a target, or decommission or forget it", n.id)
+		return fmt.Sprintf("node %s is not marked out, because fewer than two targets would remain", n.id)
 	}
 	return ""
 }

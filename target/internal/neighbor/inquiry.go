@@ -99,6 +99,6 @@ func NoWitness(disks *diskset.Set, self ais.NodeID, slot ais.Slot) error {
 		return ais.Errorf(ais.Unavailable, "slot %d: no in-sync replica reachable", slot)
 	}
 	return ais.NounErrorf(ais.Unavailable, ais.NounLost,
-		"the requested data was stored only on mountpath %s of node %s, which is %s: restore it ('ais storage mountpath enable'), or accept the loss ('ais cluster forget')",
+		"no disk in service has the requested data: it was on mountpath %s of node %s, which is %s; 'ais show cluster' has the next step",
 		v.Lost.Path.Dir, self, v.Lost.Path.State())
 }

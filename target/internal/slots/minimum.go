@@ -32,17 +32,17 @@ func (s *Slot) checkMinimum(m *cmap.Map, b *ais.Bucket, copies, disks int) error
 	}
 	// The disks of other nodes are unknown, and a target's share of the copies does not grow with its own.
 	possible := s.t.newcomers.targets(m)
-	step := "start the missing node, decommission or forget it"
+	cause := "a node is away"
 	if possible <= 1 {
 		possible = s.t.opt.Disks.Expected(s.id, copies)
-		step = "enable the missing disk and wait for its resilver, detach or forget it"
+		cause = "a disk is away, or its resilver has not ended"
 	}
 	want = min(want, possible)
 	if disks >= want {
 		return nil
 	}
-	return ais.NounErrorf(ais.Unavailable, ais.NounCopies, "bucket %s needs %d disks for a write, and has only %s in service: %s, or set min_copies=%d",
-		b.Name, want, plural.Of(disks, "disk"), step, disks)
+	return ais.NounErrorf(ais.Unavailable, ais.NounCopies, "bucket %s needs %d disks for a write, and has only %s in service: %s; 'ais show cluster' has the next step",
+		b.Name, want, plural.Of(disks, "disk"), cause)
 }
 
 // newcomers are the targets that have joined as out, and have not been members yet. Once such a map has settled, it
