@@ -53,7 +53,8 @@ func CheckSettingName(name string) error {
 }
 
 func (s *Setting) normalize(text string) (string, error) {
-	zeroIsOff := []Name{BucketQuotaBytes, BucketQuotaObjects, ECArrivalSize, MountpathSleep, MountpathSlow, S3UploadExpiry, UpgradeFinalizeAfter, VacuumCopyTime}
+	zeroIsOff := []Name{BucketQuotaBytes, BucketQuotaObjects, ECArrivalSize, InspectArchiveBandwidth, InspectBandwidth, JobsBandwidth, JobsCPUs,
+		MountpathSleep, MountpathSlow, RebalanceBandwidth, S3UploadExpiry, UpgradeFinalizeAfter, VacuumCopyTime}
 	if text != "" && userinput.Off(text) && slices.Contains(zeroIsOff, s.Name) {
 		return "0", nil
 	}
@@ -101,6 +102,9 @@ func (s *Setting) normalizeText(text, stored string) (string, error) {
 		return "always", nil
 	case s.Name == BucketCompression && userinput.On(text):
 		return ais.CompressionZstd, nil
+	}
+	if s.Name == NotifyWebhookTimeouts && strings.Contains(text, "=+") { // the stored form allows that
+		return "", fmt.Errorf("%.100q is ambiguous: give each timeout without a sign", text)
 	}
 	switch s.Name {
 	case S3KMSKeys, NotifyWebhookTimeouts:

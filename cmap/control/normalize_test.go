@@ -40,6 +40,14 @@ func TestNormalizeSetting(t *testing.T) {
 	}
 }
 
+func TestEveryLimitCanBeOff(t *testing.T) {
+	for _, s := range settings {
+		if got, err := NormalizeSetting(string(s.Name), "off"); strings.Contains(s.Help, "0 means no limit") && got != "0" {
+			t.Errorf("%s=off: got %q, %v, want 0", s.Name, got, err)
+		}
+	}
+}
+
 func TestListsAndWordsForOff(t *testing.T) {
 	const refused = "(refused)"
 	for _, c := range []struct{ name, typed, want string }{
@@ -48,6 +56,7 @@ func TestListsAndWordsForOff(t *testing.T) {
 		{"rebalance.compression", "off", "never"}, {"s3.ownership", "none", "none"},
 		{"rebalance.compression", "on", "always"}, {"bucket.compression", "True", "zstd"}, {"vacuum.copy_time", "off", "0"},
 		{"rebalance.enabled", "disabled", "false"}, {"bucket.quota_bytes", "+10GiB", refused}, {"bucket.quota_objects", "+10", refused},
+		{"feed.retention", "+1h", refused}, {"notify.webhook_timeouts", "a=+5m", refused},
 		{"mountpath.sleep", "off", "0"}, {"s3.upload_expiry", "none", "0"},
 		{"s3.kms_keys", "none", refused}, {"cluster.brake", "off", refused}, {"s3.kms_keys", "A, b", "A b"},
 

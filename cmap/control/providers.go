@@ -111,7 +111,7 @@ func (p *Provider) SessionLimit() time.Duration {
 
 // KeyLimit returns the longest life of its users' access keys, or 0 if those cannot outlast a sign-in.
 func (p *Provider) KeyLimit() time.Duration {
-	d, _ := userinput.Duration(cmp.Or(p.KeyMax, "0s")) // checked before it was stored
+	d, _ := userinput.DurationWithPlus(cmp.Or(p.KeyMax, "0s")) // checked before it was stored
 	return d
 }
 

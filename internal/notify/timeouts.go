@@ -16,7 +16,7 @@ func ParseTimeouts(text string) (map[string]time.Duration, error) {
 	timeouts := map[string]time.Duration{}
 	for _, field := range userinput.Words(text) {
 		name, value, _ := strings.Cut(field, "=")
-		timeout, err := userinput.Duration(value)
+		timeout, err := userinput.DurationWithPlus(value)
 		if name == "" || err != nil || timeout < time.Second || timeout > time.Hour {
 			return nil, ais.Errorf(ais.Invalid, "%.80q: want NAME=DURATION from 1s to 1h, such as scanner=5m", field)
 		}

@@ -14,6 +14,15 @@ const day = 24 * time.Hour
 // A day is 24 hours. Only 0 needs no unit. Months and years have no fixed length and are refused, and so
 // is M, which may mean minutes or months.
 func Duration(s string) (time.Duration, error) {
+	if err := checkUnsigned(s); err != nil {
+		return 0, err
+	}
+	return DurationWithPlus(s)
+}
+
+// DurationWithPlus is Duration with an optional leading plus. It is for a time from now, and for stored texts, on whose
+// meaning all releases must agree.
+func DurationWithPlus(s string) (time.Duration, error) {
 	rest := strings.TrimSpace(s)
 	if d, err := time.ParseDuration(rest); err == nil && d >= 0 {
 		return d, nil

@@ -69,7 +69,7 @@ func Past(s string, now time.Time) (time.Time, error) {
 
 // Future reads a Time in UTC, or a duration from now.
 func Future(s string, now time.Time) (time.Time, error) {
-	if life, err := Duration(s); err == nil && life > 0 {
+	if life, err := DurationWithPlus(s); err == nil && life > 0 {
 		return now.Add(life), nil
 	}
 	t, err := Time(s, time.UTC)

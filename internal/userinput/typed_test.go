@@ -47,7 +47,9 @@ func TestDuration(t *testing.T) {
 		"": "not a duration", "d": "not a duration", "1x": "not a duration", "1d-1h": "not a duration", "1:30": "not a duration",
 		"30": "lacks a unit", "1h30": "lacks a unit", "-1d": "negative", "-1s": "negative", "1M": "ambiguous", "1y": "ambiguous",
 		"1,5h": "ambiguous", "106752d": "too long", "106751d1d": "too long", "1e9h": "too long",
+		"+1h": "without a sign", " +7d": "without a sign",
 	})
+	check(t, DurationWithPlus, map[string]time.Duration{"+1h": time.Hour, "+7d": 7 * day}, nil)
 }
 
 func TestBoolIntPercent(t *testing.T) {
