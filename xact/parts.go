@@ -73,8 +73,10 @@ type Tally struct {
 	First    string
 }
 
-// NewTally adds up the parts of a job. heard returns the last heartbeat of a node, or nil.
+// NewTally adds up the parts of a job. heard returns the last heartbeat of a node, or nil. The job has no total while an
+// unfinished part has none, because the sum would rise as the targets begin.
 func NewTally(m *cmap.Map, x *control.Xaction, heard func(ais.NodeID) *Beat) (t Tally) {
+	measured := true
 	for _, n := range m.Targets() {
 		if !TakesPart(x, n) {
 			continue
@@ -92,6 +94,11 @@ func NewTally(m *cmap.Map, x *control.Xaction, heard func(ais.NodeID) *Beat) (t 
 		t.Parts, t.Left, t.First = append(t.Parts, p), t.Left+r.Left, cmp.Or(t.First, r.First)
 		t.Progress.Objects, t.Progress.ObjectsTotal = t.Progress.Objects+p.Objects, t.Progress.ObjectsTotal+r.Progress.ObjectsTotal
 		t.Progress.Bytes, t.Progress.BytesTotal = t.Progress.Bytes+p.Bytes, t.Progress.BytesTotal+r.Progress.BytesTotal
+		measured = measured && (ended(p.Stage) || r.Progress.ObjectsTotal+r.Progress.BytesTotal > 0)
+	}
+	if !measured {
+		t.Progress.ObjectsTotal = 0
+		t.Progress.BytesTotal = 0
 	}
 	return t
 }

@@ -26,14 +26,20 @@ type jobTotal struct {
 	moved, asked time.Time // when done was last seen to change, and when it was last seen
 }
 
-// of returns the total of a job that has bytes left, which is at least done.
+// of returns the total of a job, which is at least done, or 0 if there is none. Without a measurement, left is 0, and
+// the job keeps the total that it had.
 func (t *totals) of(job string, done, left int64, now time.Time) (total int64, stalled bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	maps.DeleteFunc(t.jobs, func(_ string, old jobTotal) bool { return now.Sub(old.asked) > totalsStale })
 	old, known := t.jobs[job]
 	next := jobTotal{total: done + left, done: done, moved: now, asked: now}
-	if known && old.total >= done {
+	switch {
+	case left <= 0 && !known:
+		return 0, false
+	case left <= 0:
+		next.total = max(done, old.total)
+	case known && old.total >= done:
 		next.total = min(next.total, old.total)
 	}
 	if known && old.done == done {

@@ -22,6 +22,7 @@ func TestTheTotalOfAJobDoesNotWander(t *testing.T) {
 	}{
 		{"it begins", 1, 0, 331, "", 331, true},
 		{"the rest was measured earlier", 5, 166, 331, "", 331, true},
+		{"a target answers late", 5, 180, 0, "", 331, false},
 		{"it waits", 6, 200, 200, "node 1 is down", 331, false},
 		{"it makes no progress", 40, 200, 131, "", 331, false},
 		{"it goes on", 41, 300, 131, "", 331, true},

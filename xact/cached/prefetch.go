@@ -81,7 +81,6 @@ func (p prefetch) listed(ctx context.Context) error {
 		}
 	}
 	return p.eachPage(ctx, ais.ListRequest{After: p.task.At}, func(names []string, last string) error {
-		p.task.ExpectMore(int64(len(names)), 0)
 		if err := p.fetchAll(ctx, names, false); err != nil {
 			return err
 		}
