@@ -1255,13 +1255,15 @@ paths:
         or lost disk to service. `pool` puts an enabled disk into the main or capacity pool, and its data moves in the
         background. That is refused (412) for the last main disk of a node, and without `force` if the main pool
         would be too small for the node's replicas. `accept-loss` serves the keys again that damage to a disk has put in
-        doubt, and is refused (412) if there are none. Any node accepts the request. Requires `ais-admin:ManageDisks`.
+        doubt, and is refused (412) if there are none. `check-replacement` changes nothing. It fails unless the
+        directory of a lost or disabled disk holds a new one, which could be attached once the old one is forgotten. A node
+        with release 0.7.0 is not checked. Any node accepts the request. Requires `ais-admin:ManageDisks`.
       parameters:
         - {$ref: "#/components/parameters/node"}
         - name: verb
           in: path
           required: true
-          schema: {type: string, enum: [attach, detach, disable, enable, pool, accept-loss]}
+          schema: {type: string, enum: [attach, detach, disable, enable, pool, accept-loss, check-replacement]}
         - {$ref: "#/components/parameters/dryRun"}
       requestBody:
         required: true

@@ -235,6 +235,9 @@ func vote(cluster *api.Cluster, n *api.Node) string {
 
 // fill is the size of the filesystems under the mountpaths, each counted once, and how full they are.
 func fill(g *globals, mountpaths []api.Mountpath) (capacity, used string) {
+	if slices.ContainsFunc(mountpaths, api.Mountpath.Unmeasured) {
+		return api.StateUnknown, api.StateUnknown
+	}
 	var total, free float64
 	for _, m := range mountpaths {
 		share := float64(max(m.Sharing, 1))
@@ -255,7 +258,7 @@ func newShowStorage(s Surroundings, g *globals) *cobra.Command {
 counts the slots and shards that must move off the disk; slots shown as waiting need a backfill first.
 MISSED counts the slots and shards of a disk that is out of service that are not restored yet. POOL is
 shown if there are capacity disks. Files that are kept for a backup count as free, because they go when
-space is short.`,
+space is short. A target that does not answer has one row, with the state unknown.`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			cluster, err := r.Cluster(c.Context())
@@ -300,8 +303,25 @@ func printStorage(s Surroundings, g *globals, nodes []api.Node) error {
 		}
 	}
 	addPoolColumn(&t, nodes)
+	for _, n := range nodes {
+		if len(n.Mountpaths) == 0 && slices.Contains(n.Roles, "target") {
+			t.add(unknownDisks(&n, len(t.headers))...)
+		}
+	}
 	g.addHosts(&t, "NODE")
 	return t.print(s.Stdout, !g.noHeaders)
+}
+
+// unknownDisks is the row of a target that has not reported its disks.
+func unknownDisks(n *api.Node, columns int) []string {
+	why := "the node is " + n.State
+	switch {
+	case n.Started != nil:
+		why = "the node has not opened its disks yet"
+	case n.State == "alive":
+		why = "the node does not answer"
+	}
+	return slices.Concat([]string{n.ID, "-", api.StateUnknown}, slices.Repeat([]string{"-"}, columns-4), []string{why})
 }
 
 // describeTrouble is what is wrong with a disk.

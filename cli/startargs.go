@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -230,7 +229,7 @@ func resolveTarget(ctx context.Context, r *remote, parameters map[string]string)
 	if parameters[xact.ParameterTarget] = n.ID; path == "" {
 		return nil
 	}
-	i := slices.IndexFunc(n.Mountpaths, func(m api.Mountpath) bool { return m.Path == filepath.Clean(path) || m.ID == path })
+	i := slices.IndexFunc(n.Mountpaths, func(m api.Mountpath) bool { return m.Named(path) })
 	if i < 0 {
 		return ais.Errorf(ais.NotFound, "node %s has no mountpath %q; 'ais show storage %s' lists them", n.ID, path, n.ID)
 	}

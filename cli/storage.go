@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"path/filepath"
 	"slices"
 	"strconv"
 
@@ -94,7 +93,7 @@ func mountpathVerb(s Surroundings, g *globals, verb api.MountpathVerb, short, lo
 
 // describeMountpath says how a disk stands after something was done about it.
 func describeMountpath(node, path string, all []api.Mountpath) string {
-	i := slices.IndexFunc(all, func(m api.Mountpath) bool { return m.Path == filepath.Clean(path) || m.ID == path })
+	i := slices.IndexFunc(all, func(m api.Mountpath) bool { return m.Named(path) })
 	if i < 0 {
 		return "mountpath " + path + " of node " + node + " is detached"
 	}

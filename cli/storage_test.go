@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -37,6 +38,25 @@ func TestStorageVerbs(t *testing.T) {
 		code, got, stderr := c.run("", strings.Fields(test.args)...)
 		if code != 0 || got != test.says || c.asked[len(c.asked)-1] != test.asks {
 			t.Errorf("%s: got %d %q %q, asked %q; want %q by %q", test.args, code, got, stderr, c.asked, test.says, test.asks)
+		}
+	}
+}
+
+func TestWhatIsNotReportedIsUnknown(t *testing.T) {
+	target := []string{"target"}
+	disks := []api.Mountpath{{Path: "/d1", State: api.StateEnabled}, {Path: "/d2", State: api.StateEnabled, Pool: api.PoolCapacity, Total: 1 << 30}}
+	c := &canned{t: t, replies: map[string]any{"GET /v1/cluster": api.Cluster{Nodes: []api.Node{
+		{ID: "aa", Roles: target, State: "down"},
+		{ID: "bb", Roles: target, State: "alive", Mountpaths: disks},
+		{ID: "cc", Roles: target, State: "alive"},
+		{ID: "dd", Roles: []string{"proxy"}, State: "down"},
+	}}}}
+	for command, want := range map[string]string{
+		"storage": `^bb +/d1 +enabled +main .*\nbb +/d2 +enabled +capacity .*\naa +- +unknown( +-){7} +the node is down\ncc .* does not answer\n$`,
+		"cluster": `\nbb .* unknown +unknown `,
+	} {
+		if _, got, stderr := c.run("", "show", command, "--no-headers"); !regexp.MustCompile(want).MatchString(got) {
+			t.Errorf("show %s: got\n%s%s\nwant %s", command, got, stderr, want)
 		}
 	}
 }

@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"fmt"
-	"path"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -18,9 +17,9 @@ func newMountpathReplace(s Surroundings, g *globals) *cobra.Command {
 		Use:   "replace NODE PATH",
 		Short: "Replace a lost or disabled disk by a new one at the same path",
 		Long: `Remove the lost or disabled disk at PATH from the node's list, and attach the new disk that is mounted there
-to the same pool. Format and mount the new disk first, and make it writable for the node's user. To replace a disk
-that still works, disable it and run 'ais wait resilver' before you unmount it. If the node has just adopted
-the new disk by itself, the command succeeds and changes nothing.
+to the same pool. Format and mount the new disk first, and make it writable for the node's user. Until then the
+command fails, and keeps the old disk. To replace a disk that still works, disable it and run 'ais wait resilver'
+before you unmount it. If the node has just adopted the new disk by itself, the command succeeds and changes nothing.
 
 If the old disk may hold the only copy of some objects, the command shows what is at risk and needs --force.`,
 		Example: "  ais storage mountpath replace 1a2b /srv/ais/disk2",
@@ -57,7 +56,7 @@ func replaceMountpath(ctx context.Context, r *remote, n *api.Node, name string, 
 	if err != nil {
 		return "", nil, err
 	}
-	i := slices.IndexFunc(all, func(m api.Mountpath) bool { return m.Path == path.Clean(name) || m.ID == name })
+	i := slices.IndexFunc(all, func(m api.Mountpath) bool { return m.Named(name) })
 	if i < 0 {
 		return "", nil, ais.Errorf(ais.NotFound, "node %s has no mountpath %q; 'ais storage mountpath attach' adds a disk at a new path", n.ID, name)
 	}
@@ -68,6 +67,10 @@ func replaceMountpath(ctx context.Context, r *remote, n *api.Node, name string, 
 	if old.State != "lost" && old.State != "disabled" {
 		return "", nil, ais.Errorf(ais.Precondition, "mountpath %s is %s: only a lost or disabled disk can be replaced; "+
 			"run 'ais storage mountpath disable' and 'ais wait resilver' first", old.Path, old.State)
+	}
+	_, err = r.ChangeMountpath(ctx, n.ID, api.CheckMountpathReplacement, api.MountpathChange{Path: old.ID})
+	if err != nil && !ais.IsKind(err, ais.NotFound) { // an endpoint that is not upgraded yet has no such check
+		return "", nil, fmt.Errorf("the old disk is kept, because no new one can be attached at its place: %w", err)
 	}
 	if _, err := r.ForgetMountpath(ctx, n.ID, old.ID, force); err != nil {
 		return "", nil, err

@@ -30,12 +30,13 @@ func (p *Path) DeviceName() string { return disk.DeviceName(p.probeFS, p.device.
 // Mount returns the mount of the device on which the mountpath was opened, if that is still mounted there.
 func (p *Path) Mount() (disk.Mount, bool) { return disk.MountOf(p.probeFS, p.Dir, p.device.Load()) }
 
-// markIfAbsent marks the reason why a member that was not found does not serve, unless its place cannot be read.
-func markIfAbsent(reason error, r memberRecord, found []*finding) error {
-	if slices.ContainsFunc(found, func(f *finding) bool { return f.dir == r.Path && f.err != nil }) {
-		return reason
+// noteAbsence tells a member that was not found because it is absent from one whose place has a fault.
+func (m *decidedMember) noteAbsence(r memberRecord, found []*finding) {
+	if i := slices.IndexFunc(found, func(f *finding) bool { return f.dir == r.Path && f.err != nil }); i >= 0 {
+		m.faulty = found[i]
+		return
 	}
-	return absentError{reason}
+	m.err = absentError{m.err}
 }
 
 // Attendance says which members of a set are there.

@@ -98,15 +98,8 @@ func (s *Set) AttachTo(ctx context.Context, dir string, pool Pool) (*Path, error
 	}
 	var p *Path
 	err := s.take(ctx, dir, func(op *opening, f *finding) error {
-		if f.identity != nil && s.id.member(f.identity.Mountpath) != nil && f.of(s.cluster, s.target) {
-			return ais.Errorf(ais.Exists, "%s is already mountpath %s of this target: enable it instead", dir, f.identity.Mountpath)
-		}
-		if err := f.fresh(&s.id); err != nil {
+		if err := s.checkNew(ctx, f, s.Paths()); err != nil {
 			return err
-		}
-		members := s.Paths()
-		if nested, err := within(ctx, s.opt.Patience, nil, func() error { return checkNesting(s.opt.FS, f, members) }); err != nil || nested != nil {
-			return cmp.Or(err, nested)
 		}
 		next := s.id.clone()
 		if err := next.add(f, pool, s.opt.NewID); err != nil {
@@ -132,6 +125,18 @@ func (s *Set) AttachTo(ctx context.Context, dir string, pool Pool) (*Path, error
 		return nil, err
 	}
 	return p, nil
+}
+
+// checkNew says why what was found cannot become a mountpath beside some members. s.changing is held.
+func (s *Set) checkNew(ctx context.Context, f *finding, members []*Path) error {
+	if f.of(s.cluster, s.target) && s.id.member(f.identity.Mountpath) != nil {
+		return ais.Errorf(ais.Exists, "%s is already mountpath %s of this target: enable it instead", f.dir, f.identity.Mountpath)
+	}
+	if err := f.fresh(&s.id); err != nil {
+		return err
+	}
+	nested, err := within(ctx, s.opt.Patience, nil, func() error { return checkNesting(s.opt.FS, f, members) })
+	return cmp.Or(err, nested)
 }
 
 // take locks a directory, finds out what is there, and has it taken into use. If it is not, the lock is given back.

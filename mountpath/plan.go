@@ -41,6 +41,7 @@ type decision struct {
 
 type decidedMember struct {
 	at      *finding // nil: missing
+	faulty  *finding // the place of a missing one, if that cannot be used
 	err     error    // why it does not serve
 	newborn bool     // its identity is to be made
 }
@@ -163,7 +164,7 @@ func (d *decision) takeMembers(authority *identity, found, mine []*finding) (bef
 			m.err = ais.Errorf(ais.Unavailable, "it was out of service when the node stopped")
 		}
 		if m.at == nil {
-			m.err = markIfAbsent(m.err, r, found)
+			m.noteAbsence(r, found)
 		}
 		d.id.Mountpaths, d.members = append(d.id.Mountpaths, r), append(d.members, m)
 	}

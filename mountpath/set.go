@@ -68,6 +68,9 @@ func newSet(ctx context.Context, op *opening, files *writer, d *decision) *Set {
 			p.device.Store(m.at.device)
 			p.filesystem = m.at.filesystem
 		}
+		if m.faulty != nil {
+			p.device.Store(m.faulty.device) // for Mount
+		}
 		if m.err == nil {
 			s.tryDirect(ctx, p)
 		}

@@ -94,11 +94,10 @@ func (s *Service) adopt(ctx context.Context, t *target.Target, p *mountpath.Path
 	if err != nil {
 		return err
 	}
-	attach := api.MountpathChange{Path: p.Dir, Pool: p.Pool().String()}
-	if err := s.checkRoom(ctx, attach); err != nil {
+	if err := s.checkReplacement(ctx, p); err != nil {
 		return err
 	}
-	attach.Force = true // it lifts only that check
+	attach := api.MountpathChange{Path: p.Dir, Pool: p.Pool().String(), Force: true} // it lifts only the check of the room
 
 	blank := s.blankDiskAt(p) // again, because the checks take time
 	if blank == nil || blank.Obstacle != nil || p.State() != mountpath.Lost {

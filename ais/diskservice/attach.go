@@ -12,6 +12,7 @@ import (
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/proxy/clusterspace"
 	"github.com/ais/ais/proxy/clusterstatus"
 	"github.com/ais/ais/target"
@@ -30,7 +31,7 @@ func (s *Service) attach(ctx context.Context, t *target.Target, c api.MountpathC
 	}
 	_, unknown := s.mountpathNamed(c.Path)
 	if !c.Force && unknown != nil && path.IsAbs(c.Path) { // Attach refuses the others
-		if err := s.checkRoom(ctx, c); err != nil {
+		if err := s.checkRoom(ctx, c, "use --force"); err != nil {
 			return err
 		}
 	}
@@ -38,9 +39,18 @@ func (s *Service) attach(ctx context.Context, t *target.Target, c api.MountpathC
 	return err
 }
 
+// checkReplacement says why what is at the place of a disk could not be attached once that disk is forgotten.
+func (s *Service) checkReplacement(ctx context.Context, old *mountpath.Path) error {
+	if err := s.Disks.CheckReplacement(ctx, old); err != nil {
+		return err
+	}
+	return s.checkRoom(ctx, api.MountpathChange{Path: old.Dir, Pool: old.Pool().String()}, "detach the old one and attach this one with --force")
+}
+
 // checkRoom refuses a disk that would leave no room: one that is to take a copy or a shard of everything, and is too small
 // for that. What cannot be measured is taken to fit, because a new disk is often the way out of trouble.
-func (s *Service) checkRoom(ctx context.Context, c api.MountpathChange) error {
+// override tells the operator how to have the disk anyway.
+func (s *Service) checkRoom(ctx context.Context, c api.MountpathChange, override string) error {
 	added, err := measureDisk(s.Machine.FS, path.Clean(c.Path))
 	if err != nil {
 		return nil // the attach reports it
@@ -58,9 +68,9 @@ func (s *Service) checkRoom(ctx context.Context, c api.MountpathChange) error {
 		return nil
 	}
 	return ais.Errorf(ais.Precondition, "mountpath %s is too small, and uploads would stop: it must take a copy or a shard of the stored objects. "+
-		"The room would fall from %s as %s to none as %s. Attach a larger disk, or use --force. "+
+		"The room would fall from %s as %s to none as %s. Attach a larger disk, or %s. "+
 		"Buckets with the policy copies=1 gain space from any disk, but no redundancy",
-		c.Path, control.FormatSize(change.BeforeBytes>>20<<20), change.BeforeAs, change.AfterAs)
+		c.Path, control.FormatSize(change.BeforeBytes>>20<<20), change.BeforeAs, change.AfterAs, override)
 }
 
 // measureDisk describes the filesystem on which a directory is, or would be created, as an empty mountpath.

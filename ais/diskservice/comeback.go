@@ -1,8 +1,11 @@
 package diskservice
 
 import (
+	"errors"
+	"io/fs"
 	"slices"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/ais/ais"
@@ -10,6 +13,7 @@ import (
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/mountpath/health"
 )
 
 const (
@@ -35,6 +39,9 @@ type comeback struct {
 	absent  bool        // that was no fault of the disk
 	well    bool        // health.Judge.Well
 	returns []time.Time // when it last returned by itself
+
+	wasReadOnly bool           // at some time since it left
+	probe       *health.Result // the last one since it left, or nil
 }
 
 // sighting is how a disk stands at one moment.
@@ -73,6 +80,23 @@ func (c *comeback) countReturn(now time.Time) {
 	}
 }
 
+// describe adds to the report of a lost disk. An operator cures a read-only filesystem in place, by unmounting and mounting
+// it, so such a disk is described by its last probe, and no longer by its first error.
+func (c *comeback) describe(m *api.Mountpath) {
+	m.Absent = c.absent
+	m.Well = c.well
+	c.wasReadOnly = c.wasReadOnly || m.ReadOnly()
+	switch {
+	case !c.wasReadOnly || c.probe == nil:
+	case c.probe.Err == nil:
+		m.Well = m.Mount == nil || !m.Mount.ReadOnly
+	case errors.Is(c.probe.Err, syscall.EROFS) && m.ReadOnly(): // the first error says more
+	default:
+		m.Error = c.probe.Err.Error()
+		m.Absent = m.Absent || m.Mount == nil && errors.Is(c.probe.Err, fs.ErrNotExist)
+	}
+}
+
 // with runs f on the history of a disk.
 func (cs *comebacks) with(id ais.MountpathID, f func(*comeback)) {
 	cs.mu.Lock()
@@ -102,8 +126,9 @@ func (s *Service) reportComeback(p *mountpath.Path, m *api.Mountpath) {
 	failed := m.State == api.StateLost && !m.Paused
 	m.Returns = failed && returns
 	s.comebacks.with(p.ID, func(c *comeback) {
-		m.Absent = failed && c.absent
-		m.Well = failed && c.well
+		if failed {
+			c.describe(m)
+		}
 	})
 	if at, ok := s.adopted.Load(p.Dir); ok {
 		m.Adopted = m.State == api.StateEnabled && time.Since(at.(time.Time)) < adoptedFor

@@ -1,8 +1,12 @@
 package diskservice
 
 import (
+	"syscall"
 	"testing"
 	"time"
+
+	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/mountpath/health"
 )
 
 func TestOnlyAnAbsentDiskReturnsByItself(t *testing.T) {
@@ -41,6 +45,39 @@ func TestADiskReturnsFiveTimesADay(t *testing.T) {
 		if got {
 			disk.countReturn(now)
 			disk.see(now, sighting{serves: true})
+		}
+	}
+}
+
+func TestAReadOnlyDiskIsDescribedByItsLastProbe(t *testing.T) {
+	var disk comeback
+	readOnly, writable := &api.Mount{ReadOnly: true}, &api.Mount{}
+	for _, c := range []struct {
+		step  string
+		mount *api.Mount
+		probe *health.Result
+		want  string
+	}{
+		{"it turns read-only", readOnly, nil, "read-only"},
+		{"the mount table hides that", writable, &health.Result{Err: syscall.EROFS}, "read-only"},
+		{"it is unmounted", nil, &health.Result{Err: syscall.ENOENT}, "absent"},
+		{"it is mounted again", writable, &health.Result{}, "well"},
+		{"it fails in another way", writable, &health.Result{Err: syscall.EIO}, "input/output error"},
+	} {
+		m := api.Mountpath{Error: "write: read-only file system", Mount: c.mount}
+		disk.probe = c.probe
+		disk.describe(&m)
+		got := m.Error
+		switch {
+		case m.Well:
+			got = "well"
+		case m.Absent:
+			got = "absent"
+		case m.ReadOnly():
+			got = "read-only"
+		}
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", c.step, got, c.want)
 		}
 	}
 }

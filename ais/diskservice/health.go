@@ -69,11 +69,16 @@ func (s *Service) CheckHealth(ctx context.Context, t *target.Target, registry pr
 	defer s.Disks.Supervise(false)
 	checker := health.New(health.Options{Disks: patients{s.Disks, t, &s.reopenings, s.followComeback}, FS: s.Machine.FS, Clock: s.Machine.Boot, Log: s.Log,
 		Config:          func() health.Config { return HealthConfig(s.State.Config()) },
-		Probed:          func(id ais.MountpathID, took time.Duration) { probe.WithLabelValues(id.String()).Set(took.Seconds()) },
 		Pause:           t.Disks().Pause,
 		OldestIndexCall: s.IndexFS.Oldest,
 		Asleep:          s.Asleep,
 		Well:            func(id ais.MountpathID, well bool) { s.comebacks.with(id, func(c *comeback) { c.well = well }) },
+		Probed: func(id ais.MountpathID, r health.Result) {
+			s.comebacks.with(id, func(c *comeback) { c.probe = &r })
+			if r.Err == nil {
+				probe.WithLabelValues(id.String()).Set(r.Took.Seconds())
+			}
+		},
 		Stopped: func(stopped, frozen bool) {
 			s.stopped.Store(stopped)
 			s.allHang.Store(frozen)

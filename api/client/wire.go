@@ -1,6 +1,10 @@
 package client
 
-import "time"
+import (
+	"path"
+	"strings"
+	"time"
+)
 
 // The wire types of the REST API. openapi.yaml describes the same; the tests hold both together. Sizes
 // are bytes, times are RFC 3339 in UTC.
@@ -338,6 +342,15 @@ type Mountpath struct {
 
 // Unmeasured reports whether a disk serves, but has not told its capacity in time.
 func (m Mountpath) Unmeasured() bool { return m.State == StateEnabled && m.Total == 0 && m.Free == 0 }
+
+// Named reports whether a name is the directory or the id of the disk.
+func (m Mountpath) Named(name string) bool { return m.Path == path.Clean(name) || m.ID == name }
+
+// ReadOnly reports whether a disk is out of service because its filesystem takes no writes. The mount table alone
+// cannot tell: some kernels still list a stopped ext4 as writable.
+func (m Mountpath) ReadOnly() bool {
+	return m.Mount != nil && m.Mount.ReadOnly || strings.Contains(m.Error, "read-only file system")
+}
 
 // MountpathChange says about which disk something is done, and how.
 type MountpathChange struct {

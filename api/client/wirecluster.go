@@ -41,6 +41,9 @@ const (
 	// AcceptMountpathLoss serves the keys again that damage to one has put in doubt.
 	AcceptMountpathLoss MountpathVerb = "accept-loss"
 
+	// CheckMountpathReplacement fails unless a new disk at the place of a lost or disabled one could be attached once that is forgotten.
+	CheckMountpathReplacement MountpathVerb = "check-replacement"
+
 	// ForgetMountpath takes a lost one off the list. It goes by the route of nodes that are forgotten.
 	ForgetMountpath MountpathVerb = "forget"
 )

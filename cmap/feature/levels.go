@@ -21,6 +21,9 @@ const SealedLog = 17
 // Cutoffs is the level of a node whose jobs delete only what existed at their request. The cluster need not have it.
 const Cutoffs = 17
 
+// ReplacementChecks is the level of a node that can check a new disk before the old one is forgotten. The cluster need not have it.
+const ReplacementChecks = 17
+
 // ArchiveTokens lets a cluster keep tokens in its archives, by which it notices another that uses them too.
 const ArchiveTokens = 17
 

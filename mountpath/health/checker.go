@@ -52,8 +52,8 @@ type Options struct {
 	Log    *slog.Logger
 	// OldestIndexCall is Disk.OldestCall for the indexes that are not on their disks. May be nil.
 	OldestIndexCall func() int64
-	// Probed gets what each good probe took. May be nil.
-	Probed func(id ais.MountpathID, took time.Duration)
+	// Probed gets the result of each probe. May be nil.
+	Probed func(id ais.MountpathID, r Result)
 	// Events gets each verdict, after it was carried out or, if it is to enable a disk, begun. May be nil.
 	Events func(Verdict)
 	// Pause is Disks.Disable for a disk that is then listed as Paused. It may be nil if Config.OutAfter is 0.
@@ -111,8 +111,8 @@ func (c *Checker) Run(ctx context.Context) error {
 			if c.judge.Probed(c.opt.Clock(), e.id, e.result) && e.result.Fault != disk.NoFault {
 				c.opt.Log.Warn("mountpath probe failed", "id", e.id, "err", e.result.Err)
 			}
-			if c.opt.Probed != nil && e.result.Err == nil {
-				c.opt.Probed(e.id, e.result.Took)
+			if c.opt.Probed != nil {
+				c.opt.Probed(e.id, e.result)
 			}
 		case id := <-c.raised:
 			delete(c.raising, id)

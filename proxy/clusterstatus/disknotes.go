@@ -102,13 +102,9 @@ func (d disk) withheldNote() note {
 // isAbsent reports whether a lost disk has not failed, but is not where it should be.
 func (d disk) isAbsent() bool { return d.Absent || strings.Contains(d.Error, "is its disk mounted?") }
 
-func (d disk) isReadOnly() bool {
-	return d.Mount != nil && d.Mount.ReadOnly || strings.Contains(d.Error, "read-only file system")
-}
-
 // hasFailed reports whether nothing says that a lost disk will return.
 func (d disk) hasFailed() bool {
-	return d.State == api.StateLost && d.Reopening == nil && !d.Paused && !d.isAbsent() && !d.isReadOnly()
+	return d.State == api.StateLost && d.Reopening == nil && !d.Paused && !d.Well && !d.isAbsent() && !d.ReadOnly()
 }
 
 // outageNote describes a disk that does not serve. Only one that has failed is to be replaced.
@@ -124,14 +120,18 @@ func (d disk) outageNote() note {
 		return d.note(codeDiskBlank, "is lost, and the blank disk at its place is not adopted: %s", d.Unadopted).
 			step("If the old disk is only not mounted, mount it", "").
 			step("Otherwise correct that cause, or put the blank disk into service", d.command("replace"))
-	case d.Well && !d.Returns:
-		return d.note(codeDiskWell, "is lost, but passes its probes again").step("If you trust the disk, put it back into service", d.command("enable"))
+	case d.Well:
+		enable := "If you trust the disk, put it back into service"
+		if d.Returns {
+			enable = "Wait until it returns by itself, or put it back into service now"
+		}
+		return d.note(codeDiskWell, "is lost, but passes its probes again").step(enable, d.command("enable"))
 	case d.isAbsent() && d.Returns:
 		n = d.lostNote(codeDiskAbsent).step("Mount the disk on that node. It then returns by itself, after about a minute", "").
 			step("If it is gone for good, mount a blank disk at the same path, which the node adopts", "")
 	case d.isAbsent():
 		n = d.lostNote(codeDiskAbsent).step("Mount the disk on that node", "").step("Then put it back into service", d.command("enable"))
-	case d.isReadOnly():
+	case d.ReadOnly():
 		n = d.lostNote(codeDiskReadOnly).and("Its filesystem is read-only").
 			step("On that node, unmount the filesystem, check it, and mount it again", d.remount()).
 			step("Then put it back into service", d.command("enable"))
@@ -151,7 +151,9 @@ func (d disk) outageNote() note {
 func (d disk) lostNote(c code) note {
 	cause, _, _ := strings.Cut(d.Error, "\n")
 	cause = strings.TrimPrefix(cause, "mountpath "+d.Path+" is out of service: ")
-	cause = strings.TrimPrefix(cause, "mountpath "+d.Path+": ")
+	if _, inner, found := strings.CutLast(cause, "mountpath "+d.Path+": "); found {
+		cause = inner
+	}
 	return d.note(c, "%s", strings.TrimSuffix("is lost: "+cause, ": "))
 }
 

@@ -30,6 +30,9 @@ func TestEachFaultOfADiskHasItsSteps(t *testing.T) {
 			"is lost: input/output error. Its device is /dev/sdb"},
 		{api.Mountpath{State: api.StateLost, Error: "input/output error", Mount: readOnly}, codeDiskReadOnly,
 			"sudo umount '/my disk' && { sudo fsck /dev/sdb; sudo mount '/my disk'; }"},
+		{api.Mountpath{State: api.StateLost, Error: "read-only file system", Well: true, Returns: true}, codeDiskWell, "returns by itself"},
+		{api.Mountpath{State: api.StateLost, Path: "/d", Error: "it cannot be read: mountpath /d: lock: read-only file system"}, codeDiskReadOnly,
+			"is lost: lock: read-only file system"},
 		{api.Mountpath{State: api.StateEnabled, WithheldObjects: 2}, codeWithheld, "it returned with 2 objects"},
 		{api.Mountpath{State: api.StateEnabled, Doubted: 3}, codeDiskDoubted, "keys may be missing or outdated: 'ais storage mountpath accept-loss"},
 	} {
@@ -37,6 +40,9 @@ func TestEachFaultOfADiskHasItsSteps(t *testing.T) {
 		got := strings.Join(lines(notes), "\n")
 		if len(notes) != 1 || notes[0].code != c.code || !strings.Contains(got, c.want) {
 			t.Errorf("%+v: got %q, want one note %s with %q", c.disk, got, c.code, c.want)
+		}
+		if failed := (disk{&c.disk, 1}).hasFailed(); failed != (c.code == codeDiskFailed) {
+			t.Errorf("%s: got %t, but only a failed disk may be offered for forgetting", c.code, failed)
 		}
 		if replaces := strings.Contains(got, "mountpath replace"); replaces != (c.code == codeDiskFailed || c.code == codeDiskBlank) {
 			t.Errorf("%s: got %q, but only a failed disk is to be replaced, or one with a blank disk at its place", c.code, got)
