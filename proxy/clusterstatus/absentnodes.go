@@ -152,10 +152,13 @@ func (s *survey) downNote(view *control.View, n *surveyed) note {
 	case found.code != codeNodeDown || s.primary == nil:
 	case !n.IsTarget():
 		found = found.step("If it is gone for good, remove it", "ais cluster decommission "+id)
-	case s.aliveTargets() >= 2:
+	case s.aliveTargets() >= 2 && !needsForce(view, n.Node, s.buckets):
 		found = found.step("If it is gone for good, start the repair now", "ais cluster decommission "+id)
 	default:
 		found = found.step("If it is gone for good, add a node in its place", "")
+		if s.aliveTargets() > 0 {
+			found = found.step("If you have none, remove it anyway. Some buckets then survive fewer failures", "ais cluster decommission "+id+" --force")
+		}
 	}
 	return found
 }

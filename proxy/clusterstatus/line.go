@@ -76,7 +76,7 @@ func unlistedHostNotes(nodes, servers []surveyed) (notes []note) {
 		}
 		if len(lacking) > 0 {
 			notes = append(notes, codeHostUnlisted.note(ofNode(n.ID), "%s is in the cluster, but not on every line: those of %s lack it", n.label(), someOf(lacking, hostsMax)).
-				step("Add it there and restart those hosts, or move its data away and remove it", "ais cluster decommission "+n.ID.String()))
+				step("Add it there and restart those hosts, or see what its removal takes", "ais cluster decommission "+n.ID.String()+" --dry-run"))
 		}
 	}
 	return notes

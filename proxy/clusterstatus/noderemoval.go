@@ -128,7 +128,22 @@ func (cs *Service) decommissionCost(ctx context.Context, n *cmap.Node, force boo
 			warnings = append(warnings, fmt.Sprintf("the decommission waits until node %s runs again; %s", n.ID, loss))
 		}
 	}
-	now, targets := cs.tolerances(ctx), stayingMembers(view, n.ID)
+	drops, err := toleranceCost(view, n, cs.tolerances(ctx), force)
+	if err != nil {
+		return nil, err
+	}
+	return append(warnings, drops...), nil
+}
+
+// needsForce reports whether the decommission of a target that is down is refused without force.
+func needsForce(view *control.View, n *cmap.Node, now map[ais.BucketID]tolerance.Bucket) bool {
+	_, err := toleranceCost(view, n, now, false)
+	return err != nil || control.CheckSpared(view, n.ID, nil) != nil
+}
+
+// toleranceCost names the buckets that survive fewer failures without a member. Leaving none must be forced.
+func toleranceCost(view *control.View, n *cmap.Node, now map[ais.BucketID]tolerance.Bucket, force bool) (warnings []string, _ error) {
+	targets := stayingMembers(view, n.ID)
 	awaitsConversions := !force && n.State != cmap.Down // no conversion can end until a node that is down returns or leaves
 	for _, b := range view.Buckets() {
 		policy := lastingPolicy(view, b)
