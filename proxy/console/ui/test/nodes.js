@@ -25,6 +25,14 @@ import { createBucket, dir, eventually, keysOf, nodes, put, read, rest, root } f
 const cardOf = (page, node) => region(page, `Node ${node.id}`);
 const stateOf = async (node) => (await rest("GET", "/cluster/map")).nodes.find(({ id }) => id === node.id).state;
 
+/** Signs in at a node that does not serve. */
+async function trySignIn(page) {
+  await page.getByLabel("Access key").fill(root.access);
+  await page.getByLabel("Secret key").fill(root.secret);
+  await button(page, "Sign in").click();
+  await see(page.getByRole("alert"), "try another one");
+}
+
 test("a disk is attached and detached", async (t) => {
   const path = join(dir, "extra");
   const page = await open(t, "nodes");
@@ -77,10 +85,7 @@ test("maintenance and decommission show their consequences first, and can be tak
   });
   const newcomer = await newPage(t);
   await newcomer.goto(`${origin}/_console/`);
-  await newcomer.getByLabel("Access key").fill(root.access);
-  await newcomer.getByLabel("Secret key").fill(root.secret);
-  await button(newcomer, "Sign in").click();
-  await see(newcomer.getByRole("alert"), "try another one");
+  await trySignIn(newcomer);
   await resized(newcomer, "sign-in", () => newcomer.getByRole("link", { name: `127.0.0.1:${nodes[0].ports.public}` }).waitFor());
   await visit(local, "nodes");
   await button(cardOf(local, nodes[2]), "End maintenance").click();
@@ -197,6 +202,18 @@ test("the page follows the death of another node, and then of its own, also over
     await see(region(balanced, "Data safety"), "The cluster serves nothing");
     await fits(balanced, "outage");
   }
+
+  // Its map still calls the first node alive, but only a node that answers is offered. Behind the balancer that is itself.
+  const offersOnlyTheLast = async (page) => {
+    const links = page.locator("p", { hasText: "Sign in on another node" }).getByRole("link");
+    await links.first().waitFor();
+    assert.deepEqual(await links.allInnerTexts(), [`127.0.0.1:${nodes[1].ports.public}`]);
+  };
+  await resized(balanced, "other-nodes", () => offersOnlyTheLast(balanced));
+  const newcomer = await newPage(t, { ignoreHTTPSErrors: true });
+  await newcomer.goto(balanced.url());
+  await trySignIn(newcomer);
+  await resized(newcomer, "sign-in-outage", () => offersOnlyTheLast(newcomer));
   await visit(balanced, "nodes");
   await cardOf(balanced, nodes[1]).waitFor();
 });

@@ -35,6 +35,7 @@ test("the overview says what a step loses, what is unknown, and until when a nod
   for (const row of json.buckets) row.tolerance.unknown = true;
   const times = { down_since: "2027-01-05T14:02:26Z", returns_at: "2027-01-05T14:10:00Z", seen: "2027-01-05T14:04:00Z" };
   Object.assign(json.nodes[0], { state: "down", ...times });
+  Object.assign(json.nodes[1].mountpaths[0], { total: 0, free: 0 }); // it has answered late
 
   const page = await open(t, "overview", { timezoneId: "UTC" });
   await page.route("**/v1/cluster", (route) => route.fulfill({ json }));
@@ -42,4 +43,6 @@ test("the overview says what a step loses, what is unknown, and until when a nod
   await see(region(page, "Largest buckets"), "Unknown");
   await page.evaluate(() => (location.hash = "#/nodes"));
   await resized(page, "held-out", () => see(page, /Down since .*2:02.* It runs, .* returns at .*2:10/));
+  const late = page.getByText("free space unknown");
+  await resized(page, "late-disk", () => late.scrollIntoViewIfNeeded());
 });

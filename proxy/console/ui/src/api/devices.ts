@@ -1,9 +1,7 @@
 // Block devices.
-import { get, v1 } from "./rest";
+import { v1 } from "./rest";
 import { call } from "./session";
-import type { Device, Schema } from "./types";
-
-export const listDevices = async (signal?: AbortSignal) => (await get<Schema["DeviceList"]>(v1`/devices`, signal)).devices;
+import type { Device } from "./types";
 
 /** Reads a device. Its sessions are undefined if the owner did not answer, which the reply reports as a warning. */
 export async function getDevice(name: string, signal?: AbortSignal): Promise<Device> {

@@ -3,7 +3,7 @@ import { Store } from "../lib/store";
 import { ApiError, hasStatus } from "./errors";
 import type { Credentials } from "./sigv4";
 import { clockOffset, now, send, type Reply, type Request } from "./transport";
-import type { Schema } from "./types";
+import type { Cluster } from "./types";
 import { discardSaved, loadSaved, onSavedElsewhere, save } from "./vault";
 import { parseXML, textOf } from "./xml";
 
@@ -76,9 +76,9 @@ export async function signIn(accessKey: string, secretKey: string) {
   await startSession(field("AccessKeyId"), field("SecretAccessKey"), field("SessionToken"), field("Expiration"), { accessKey });
 }
 
-/** Reads the cluster map without a session. A node answers this even while it cannot sign anyone in. */
-export async function readMap(accessKey: string, secretKey: string): Promise<Schema["Map"]> {
-  const read = (region: string) => send({ method: "GET", path: "/v1/cluster/map" }, { accessKey, secretKey, region });
+/** Reads the cluster's status without a session. A node answers this even while it cannot sign anyone in. */
+export async function readStatus(accessKey: string, secretKey: string): Promise<Cluster> {
+  const read = (region: string) => send({ method: "GET", path: "/v1/cluster" }, { accessKey, secretKey, region });
   const reply = await read("us-east-1").catch((error) => {
     const expected = /expecting "([\w-]+)"/.exec(error.message)?.[1];
     if (!expected) throw error;

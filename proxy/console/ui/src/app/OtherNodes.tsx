@@ -1,12 +1,12 @@
-import type { Schema } from "../api/types";
+import type { ClusterNode } from "../api/types";
 
 const linksMax = 5;
 
-/** Links to the current page on the other nodes that are alive. */
-export function OtherNodes({ map }: { map?: Schema["Map"] }) {
-  const others = (map?.nodes ?? [])
-    .filter((node) => node.state === "alive" && node.addresses.public !== location.host)
+/** Links to the current page on the other nodes, of those that are alive. */
+export function OtherNodes({ alive = [] }: { alive?: Pick<ClusterNode, "addresses">[] }) {
+  const others = alive
     .map((node) => node.addresses.public)
+    .filter((address) => address !== location.host)
     .slice(0, linksMax);
   if (others.length === 0) return null;
   return (

@@ -1,9 +1,10 @@
 import { useState } from "preact/hooks";
 import { hasStatus } from "../api/errors";
-import { readMap, signIn, signOut } from "../api/session";
-import type { Schema } from "../api/types";
+import { readStatus, signIn, signOut } from "../api/session";
+import type { Cluster } from "../api/types";
 import { discardSaved } from "../api/vault";
 import { sentence } from "../lib/format";
+import { isAlive } from "../pages/nodes/NodeState";
 import { Button } from "../ui/Button";
 import { Modal } from "../ui/Dialog";
 import { Field } from "../ui/Field";
@@ -15,15 +16,15 @@ import { OtherNodes } from "./OtherNodes";
 import { Providers } from "./Providers";
 
 export function SignIn() {
-  const [map, setMap] = useState<Schema["Map"]>();
+  const [status, setStatus] = useState<Cluster>();
   async function submit(form: Values) {
     const [access, secret] = [form.text("access"), form.text("secret")];
-    setMap(undefined);
+    setStatus(undefined);
     try {
       await signIn(access, secret);
     } catch (error) {
       if (!hasStatus(error, 503)) throw error;
-      setMap(await readMap(access, secret).catch(() => undefined));
+      setStatus(await readStatus(access, secret).catch(() => undefined));
       throw new Error(`This node cannot sign you in now, so try another one. ${sentence((error as Error).message)}`, {
         cause: error,
       });
@@ -43,7 +44,7 @@ export function SignIn() {
             <Notice tone="warn">This connection is not encrypted. Use HTTPS outside a trusted network.</Notice>
           )}
         </Form>
-        <OtherNodes map={map} />
+        <OtherNodes alive={status?.nodes.filter(isAlive)} />
       </div>
       <p class="muted small">
         The secret key is not sent or stored. A session lasts 12 hours, or until you sign out or close the browser.

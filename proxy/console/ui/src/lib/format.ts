@@ -37,12 +37,6 @@ export function duration(seconds: number): string {
   return plural(Math.floor(s / 86400), "day");
 }
 
-const unitMs: Record<string, number> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
-
-/** Reads a duration as the cluster writes it, such as "1h30m", in milliseconds. It is not for what users type. */
-export const parseDuration = (text: string) =>
-  sum([...text.matchAll(/([\d.]+)(ms|[smhd])/g)], ([, number, unit]) => Number(number) * unitMs[unit!]!);
-
 const dates = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "short" });
 
 export const dateTime = (time: string | number) => dates.format(new Date(time));

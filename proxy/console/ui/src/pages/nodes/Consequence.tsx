@@ -37,7 +37,7 @@ export function Consequence({ path, body, risk, children, ...dialog }: Props) {
     }
   });
   const map = useQuery("map", (signal) => get<Schema["Map"]>(v1`/cluster/map`, signal));
-  const named = (text: string) => withAddresses(text, map.data?.nodes ?? []).replace(/\bbucket block:/g, "device ");
+  const named = (text: string) => withAddresses(text, map.data?.nodes ?? []);
 
   /** Only the warnings that the user has not just read are shown afterwards. */
   async function apply(form: Values) {

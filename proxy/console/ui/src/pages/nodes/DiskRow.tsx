@@ -12,6 +12,7 @@ const slotsAndShards = (both: number, shards = 0) => `${plural(both - shards, "s
 
 export function DiskRow({ node, disk }: { node: ClusterNode; disk: Disk }) {
   const share = disk.total ? 1 - freeOn(disk) / disk.total : 0;
+  const space = disk.total ? `${bytes(freeOn(disk))} free of ${bytes(disk.total)}` : "free space unknown";
   const damaged = disk.inspection?.objects?.map((object) => `${object.bucket}/${object.name}`).join(", ");
   return (
     <div class="disk" role="group" aria-label={`Disk ${disk.path}`}>
@@ -32,7 +33,7 @@ export function DiskRow({ node, disk }: { node: ClusterNode; disk: Disk }) {
       </div>
       <Meter label="Space in use" share={share} tone={fullness(share)} />
       <p class="muted small">
-        {bytes(usedOn(disk))} stored · {bytes(freeOn(disk))} free of {bytes(disk.total)}
+        {bytes(usedOn(disk))} stored · {space}
         {!!disk.leaving && ` · ${slotsAndShards(disk.leaving, disk.leaving_shards)} to move`}
         {!!disk.missed && ` · ${slotsAndShards(disk.missed, disk.missed_shards)} to restore`}
       </p>

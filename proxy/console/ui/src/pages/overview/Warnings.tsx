@@ -21,7 +21,6 @@ const plain = (text: string, nodes: ClusterNode[]) =>
   sentence(
     withAddresses(text.replace(/\b[0-9a-f]{16} \((\S+:\d+)\)/g, "$1"), nodes)
       .replace(/(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d) UTC/g, (_, day, time) => clock(`${day}T${time}Z`))
-      .replaceAll("bucket block:", "device ")
       .replace(/^mountpath /, "disk "),
   );
 
