@@ -42,6 +42,9 @@ type cluster struct {
 	running sync.WaitGroup
 	client  *api.Client
 	env     map[string]string
+
+	term      int64     // of the primary, before the trouble
+	heldUntil time.Time // the latest time until which a node was seen to be held out
 }
 
 type host struct {
@@ -82,9 +85,12 @@ func startCluster(t *testing.T) *cluster {
 	}
 	c.awaitNoNotes()
 	for _, bucket := range []string{"logs", "photos"} {
-		c.run("ais bucket create " + bucket)
+		c.await("the bucket "+bucket, func() (string, bool) {
+			out, ok := c.ais("ais bucket create " + bucket)
+			return out, ok || strings.Contains(out, "exists") // an earlier try has timed out, but has made it
+		})
 	}
-	c.awaitNoNotes()
+	c.term = c.awaitNoNotes().Term.Number
 	return c
 }
 
@@ -161,16 +167,18 @@ func (c *cluster) run(line string) {
 	c.await(line, func() (string, bool) { return c.ais(line) })
 }
 
+// await does not count the time for which a node is held out. On a busy machine a node may miss its lease, and each such
+// failure doubles that time.
 func (c *cluster) await(what string, check func() (seen string, ok bool)) {
 	c.t.Helper()
-	ctx, cancel := context.WithTimeout(c.t.Context(), hangMax)
-	defer cancel()
+	began := time.Now()
 	for {
 		seen, ok := check()
 		if ok {
 			return
 		}
-		if c.t.Failed() || flow.Sleep(ctx, 300*time.Millisecond) != nil {
+		hangs := min(time.Since(began), time.Since(c.heldUntil)) > hangMax
+		if hangs || c.t.Failed() || flow.Sleep(c.t.Context(), 300*time.Millisecond) != nil {
 			c.t.Fatalf("waited in vain for: %s\ngot:\n%s", what, seen)
 		}
 	}
@@ -183,14 +191,24 @@ func (c *cluster) awaitStatus(what string, holds func(*api.Cluster) bool) (statu
 		if status, err = c.client.Cluster(c.t.Context()); err != nil {
 			return err.Error(), false
 		}
+		for _, n := range status.Nodes {
+			if n.ReturnsAt.After(c.heldUntil) {
+				c.heldUntil = n.ReturnsAt
+			}
+		}
 		return strings.Join(status.Notes, "\n"), holds(status)
 	})
 	return status
 }
 
-func (c *cluster) awaitNoNotes() {
+func (c *cluster) status() *api.Cluster {
 	c.t.Helper()
-	c.awaitStatus("a cluster without notes", func(s *api.Cluster) bool {
+	return c.awaitStatus("the status", func(*api.Cluster) bool { return true })
+}
+
+func (c *cluster) awaitNoNotes() *api.Cluster {
+	c.t.Helper()
+	return c.awaitStatus("a cluster without notes", func(s *api.Cluster) bool {
 		return s.State == api.StateOK && len(s.Notes) == 0 && s.Map.Settled == s.Map.Version
 	})
 }
