@@ -10,6 +10,7 @@ import (
 )
 
 func TestForceNewIsRefusedWhileAPeerKnowsAPrimary(t *testing.T) {
+	t.Parallel()
 	founder, other := listedPair(t)
 	defer runBeside(t, founder)()
 	r := start(t, other)

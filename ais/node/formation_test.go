@@ -38,6 +38,7 @@ func runBeside(t *testing.T, cfg Config) (stop func()) {
 }
 
 func TestAHalfFormedClusterIsDegraded(t *testing.T) {
+	t.Parallel()
 	founder, other := listedPair(t)
 	defer runBeside(t, other)()
 	unreachable := founder

@@ -105,6 +105,7 @@ func (r *running) wantThePicture() {
 }
 
 func TestBelowTheSupportedLevelANodeOnlyWaits(t *testing.T) {
+	t.Parallel()
 	voter, other, missing := oldPair(t)
 	before := mountpathFiles(t, voter)
 	r := startWaiting(t, voter, missing)
@@ -137,6 +138,7 @@ func TestBelowTheSupportedLevelANodeOnlyWaits(t *testing.T) {
 }
 
 func TestTheUpgradeGoesOnWithoutAForgottenNode(t *testing.T) {
+	t.Parallel()
 	voter, _, missing := oldPair(t)
 	r := startWaiting(t, voter, missing)
 	defer r.stop()
@@ -146,6 +148,7 @@ func TestTheUpgradeGoesOnWithoutAForgottenNode(t *testing.T) {
 }
 
 func TestForceNewWorksBelowTheSupportedLevel(t *testing.T) {
+	t.Parallel()
 	voter, other, _ := oldPair(t)
 	r := launch(t, other, discarded())
 	defer r.stop()
@@ -164,6 +167,7 @@ func TestForceNewWorksBelowTheSupportedLevel(t *testing.T) {
 }
 
 func TestAnExportFromBelowTheSupportedLevelRestores(t *testing.T) {
+	t.Parallel()
 	voter, other, missing := oldPair(t)
 	r := startWaiting(t, voter, missing)
 	exported, err := r.client.Export(t.Context())

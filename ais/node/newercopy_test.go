@@ -13,6 +13,7 @@ import (
 )
 
 func TestADirectoryOlderThanTheDisksIsRefused(t *testing.T) {
+	t.Parallel()
 	must := func(err error) {
 		t.Helper()
 		if err != nil {

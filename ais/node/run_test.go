@@ -3,12 +3,14 @@ package node
 import (
 	"bytes"
 	"context"
+	"flag"
 	"fmt"
 	"io"
 	"log/slog"
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"runtime"
 	"strconv"
 	"strings"
 	"sync"
@@ -88,7 +90,7 @@ func launch(t *testing.T, cfg Config, s Surroundings) *running {
 func (r *running) awaitReady() {
 	r.t.Helper()
 	deadline := time.After(3 * time.Minute)
-	again := time.NewTicker(time.Millisecond)
+	again := time.NewTicker(10 * time.Millisecond)
 	defer again.Stop()
 	for {
 		if status, _ := r.admin("/readyz"); status == 200 {
@@ -187,6 +189,10 @@ func TestANodeKeepsWhatItWasGiven(t *testing.T) {
 // No node leaves a goroutine behind, however it ends. fasthttp keeps one in the process for the Date
 // header.
 func TestMain(m *testing.M) {
+	// Most of these tests wait for leases and elections, so one for each core would leave the cores idle.
+	if err := flag.Set("test.parallel", strconv.Itoa(3*min(runtime.GOMAXPROCS(0), 4))); err != nil {
+		panic(err)
+	}
 	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.updateServerDate.func1"),
 		goleak.IgnoreAnyFunction("github.com/hashicorp/memberlist.(*Memberlist).probeNode")) // may outlive gossip by a second
 }
@@ -238,7 +244,7 @@ func TestAChangeOfConfigurationIsFollowed(t *testing.T) {
 		defer got.Body.Close()
 		return got.StatusCode
 	}
-	again := time.NewTicker(time.Millisecond)
+	again := time.NewTicker(10 * time.Millisecond)
 	defer again.Stop()
 	for deadline := time.After(time.Minute); listIn("us-east-1") != http.StatusBadRequest || listIn(region) != http.StatusOK; {
 		select {
