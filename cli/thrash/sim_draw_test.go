@@ -50,7 +50,11 @@ func drawSchedule(seed uint64) schedule {
 		s.steps = append(s.steps, a)
 	}
 	if random.IntN(4) == 0 {
-		return s.withUndo()
+		s = s.withUndo()
+	}
+	if random.IntN(4) == 0 {
+		brim := action{label: len(s.steps) + 1, kind: kindBrim, node: victim}
+		s.steps = slices.Insert(s.steps, random.IntN(len(s.steps)), brim)
 	}
 	return s
 }

@@ -55,7 +55,7 @@ const (
 // fillCluster stores zeros, which cost a simulated disk no memory. A node's disks get their slots by chance, so it
 // ends early if one is a tenth fuller than intended.
 func (w *world) fillCluster() {
-	w.createBucket(bulkBucket, "copies=2")
+	w.createForZeros(bulkBucket, "copies=2")
 	zeros := make([]byte, bulkBytes)
 	wanted := w.shape.nodes * w.shape.disks * diskBytes / 100 * w.shape.filled / (2 * bulkBytes)
 	for ; w.bulkObjects < wanted && w.fullestPercent() < w.shape.filled+10; w.bulkObjects++ {
@@ -78,7 +78,7 @@ func (w *world) fullestPercent() (percent int) {
 	return percent
 }
 
-// outOfRoom reports whether a filled cluster lacks several disks. The others can take the data of only one.
+// outOfRoom reports whether the cluster is full, or half full and lacks several disks. The others can take the data of only one.
 func (w *world) outOfRoom() bool {
 	missing := 0
 	for _, s := range w.targets() {
@@ -88,7 +88,7 @@ func (w *world) outOfRoom() bool {
 			}
 		}
 	}
-	return w.shape.filled > 0 && missing > 1
+	return w.full || w.shape.filled > 0 && missing > 1
 }
 
 // checkBulk requires that those objects still exist. The deep audit reads them.

@@ -42,6 +42,7 @@ func stepKinds() []stepKind {
 		{"crowd-stalled", classCheck, 0, false, (*fault).crowdWithoutResilver},
 		{"crowd-no-room", classCheck, 0, false, (*fault).crowdWithoutRoom},
 		{"crowd-tight", classCheck, 0, false, (*fault).crowdWithLittleRoom},
+		{kindBrim, classCheck, 0, false, (*fault).brim},
 		{"flood", classCheck, 0, false, (*fault).flood},
 		{"overflow", classCheck, 0, false, (*fault).overflow},
 		{"full-form", classCheck, 0, false, (*fault).awaitFullForm},

@@ -53,6 +53,8 @@ type world struct {
 	probers      []*worker // wait for their answers
 	hasty        []*worker // give up soon, so that the scenario goes on
 	paused       bool      // the steady clients are
+	brimmed      bool      // the step brim has run
+	full         bool      // it has filled the cluster
 	blind        bool      // a node may serve old values, so nothing must be read
 	stepsLeft    int       // after a violation
 	tries        int       // of all polls
@@ -194,6 +196,15 @@ func (w *world) createBucket(name, policy string) {
 	if w.shape.compressed {
 		create.Compression = ais.CompressionZstd
 	}
+	w.create(create)
+}
+
+// createForZeros creates a bucket in which zeros take their space.
+func (w *world) createForZeros(name, policy string) {
+	w.create(api.BucketCreate{Name: name, Policy: policy})
+}
+
+func (w *world) create(create api.BucketCreate) {
 	w.await("a bucket is created", formMax, func() error {
 		return w.admin.do(func(ctx context.Context, c *api.Client) error {
 			_, err := c.CreateBucket(ctx, create)
