@@ -92,7 +92,7 @@ func printCluster(s Surroundings, g *globals, cluster *api.Cluster) error {
 		printLabelled(s.Stdout, "repair", g.hosts.annotate(text))
 	}
 	for _, pool := range cluster.Pools {
-		printLabelled(s.Stdout, "pool", describePool(g, pool))
+		printLabelled(s.Stdout, "pool", describePool(g, pool, cluster.Nodes))
 	}
 	if bytes := waitingBytes(cluster); bytes > 0 {
 		printLabelled(s.Stdout, "waiting", g.units.size(bytes)+" of emptied files stay for a backup that may be running (vacuum.copy_time)")

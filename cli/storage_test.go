@@ -50,7 +50,10 @@ func TestWhatIsNotReportedIsUnknown(t *testing.T) {
 		{ID: "bb", Roles: target, State: "alive", Mountpaths: disks},
 		{ID: "cc", Roles: target, State: "alive"},
 		{ID: "dd", Roles: []string{"proxy"}, State: "down"},
-	}}}}
+	}, Pools: []api.Pool{{Name: api.PoolMain, Mountpaths: 1}, {Name: api.PoolCapacity, Mountpaths: 1, Total: 1 << 30}}}}}
+	if _, got, _ := c.run("", "show", "cluster"); !strings.Contains(got, "main: unknown") || strings.Contains(got, "capacity: unknown") {
+		t.Errorf("only the main pool has a late disk, but the status is\n%s", got)
+	}
 	for command, want := range map[string]string{
 		"storage": `^bb +/d1 +enabled +main .*\nbb +/d2 +enabled +capacity .*\naa +- +unknown( +-){7} +the node is down\ncc .* does not answer\n$`,
 		"cluster": `\nbb .* unknown +unknown `,

@@ -13,7 +13,11 @@ import (
 
 func poolNames() []string { return []string{api.PoolMain, api.PoolCapacity} }
 
-func describePool(g *globals, p api.Pool) string {
+func describePool(g *globals, p api.Pool, nodes []api.Node) string {
+	late := func(m api.Mountpath) bool { return m.Unmeasured() && cmp.Or(m.Pool, api.PoolMain) == p.Name }
+	if slices.ContainsFunc(nodes, func(n api.Node) bool { return slices.ContainsFunc(n.Mountpaths, late) }) {
+		return p.Name + ": unknown, because a disk has not answered in time"
+	}
 	return fmt.Sprintf("%s: %s used, %s free of %s on %s", p.Name, g.units.size(p.Used), g.units.size(p.Free), g.units.size(p.Total),
 		plural.Of(int64(p.Mountpaths), "disk"))
 }
