@@ -294,12 +294,11 @@ func printStorage(s Surroundings, g *globals, nodes []api.Node) error {
 	t := table{headers: []string{"NODE", "MOUNTPATH", "STATE", "USED", "RESERVED", "FREE", "TOTAL", "LEAVING", "MISSED", "ERROR"}}
 	for _, n := range nodes {
 		for _, m := range n.Mountpaths {
-			free, total := g.units.size(m.Free+m.WaitingBytes), g.units.size(m.Total)
-			if m.Unmeasured() {
-				free, total = api.StateUnknown, api.StateUnknown
+			sizes := []string{g.units.size(m.Used - m.WaitingBytes), g.units.size(m.Reserved), g.units.size(m.Free + m.WaitingBytes), g.units.size(m.Total)}
+			if m.Total == 0 && m.Free == 0 { // the disk has not answered
+				sizes = slices.Repeat([]string{api.StateUnknown}, len(sizes))
 			}
-			t.add(n.ID, orDash(m.Path), m.State, g.units.size(m.Used-m.WaitingBytes), g.units.size(m.Reserved), free, total,
-				describeLeaving(&m), strconv.FormatInt(m.Missed, 10), describeTrouble(&m))
+			t.add(slices.Concat([]string{n.ID, orDash(m.Path), m.State}, sizes, []string{describeLeaving(&m), strconv.FormatInt(m.Missed, 10), describeTrouble(&m)})...)
 		}
 	}
 	addPoolColumn(&t, nodes)

@@ -55,7 +55,7 @@ func TestWhatIsNotReportedIsUnknown(t *testing.T) {
 		t.Errorf("only the main pool has a late disk, but the status is\n%s", got)
 	}
 	for command, want := range map[string]string{
-		"storage": `^bb +/d1 +enabled +main .*\nbb +/d2 +enabled +capacity .*\naa +- +unknown( +-){7} +the node is down\ncc .* does not answer\n$`,
+		"storage": `^bb +/d1 +enabled +main( +unknown){4} .*\nbb +/d2 +enabled +capacity .*\naa +- +unknown( +-){7} +the node is down\ncc .* does not answer\n$`,
 		"cluster": `\nbb .* unknown +unknown `,
 	} {
 		if _, got, stderr := c.run("", "show", command, "--no-headers"); !regexp.MustCompile(want).MatchString(got) {

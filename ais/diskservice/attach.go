@@ -36,6 +36,9 @@ func (s *Service) attach(ctx context.Context, t *target.Target, c api.MountpathC
 		}
 	}
 	_, err = t.Disks().Attach(ctx, c.Path, pool)
+	if err != nil && ais.KindOf(err) == ais.Internal { // the operator would see only "internal error"
+		return ais.Errorf(ais.Invalid, "cannot attach %s: %w", c.Path, err)
+	}
 	return err
 }
 

@@ -62,6 +62,7 @@ func (c *comeback) see(now time.Time, s sighting) {
 	}
 	if c.left.IsZero() {
 		c.left = now
+		c.probe = nil // it may be from before the fault
 	}
 	vanished := c.device != "" && s.device == "" && now.Sub(c.left) <= vanishesWithin
 	c.absent = c.absent || s.absent || vanished
@@ -80,16 +81,17 @@ func (c *comeback) countReturn(now time.Time) {
 	}
 }
 
-// describe adds to the report of a lost disk. An operator cures a read-only filesystem in place, by unmounting and mounting
+// describe adds to the report of a lost disk. An operator cures an absent disk or a read-only filesystem by mounting
 // it, so such a disk is described by its last probe, and no longer by its first error.
 func (c *comeback) describe(m *api.Mountpath) {
 	m.Absent = c.absent
 	m.Well = c.well
 	c.wasReadOnly = c.wasReadOnly || m.ReadOnly()
 	switch {
-	case !c.wasReadOnly || c.probe == nil:
+	case !c.wasReadOnly && !c.absent, c.probe == nil:
 	case c.probe.Err == nil:
 		m.Well = m.Mount == nil || !m.Mount.ReadOnly
+	case !c.wasReadOnly:
 	case errors.Is(c.probe.Err, syscall.EROFS) && m.ReadOnly(): // the first error says more
 	default:
 		m.Error = c.probe.Err.Error()

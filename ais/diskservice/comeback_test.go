@@ -81,3 +81,18 @@ func TestAReadOnlyDiskIsDescribedByItsLastProbe(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAbsentDiskIsWellOnceItIsMounted(t *testing.T) {
+	disk := comeback{probe: &health.Result{}}
+	disk.see(time.Now(), sighting{absent: true})
+	for _, c := range []struct {
+		probe *health.Result
+		well  bool
+	}{{disk.probe, false}, {&health.Result{Err: syscall.ENOENT}, false}, {&health.Result{}, true}} {
+		var m api.Mountpath
+		disk.probe = c.probe
+		if disk.describe(&m); m.Well != c.well {
+			t.Errorf("after the probe %+v: got well %t, want %t", c.probe, m.Well, c.well)
+		}
+	}
+}

@@ -84,7 +84,7 @@ func (d *Drives) try(ctx context.Context, drive Drive) obstacle {
 	for _, p := range d.set.Paths() {
 		if p.Err() != nil && p.State() != mountpath.Disabled {
 			// The drive may be the mount point of that disk, under a new name or after a swap.
-			return obstacle{err: ais.Errorf(ais.Precondition, "it is new while the disk that was at %s is missing", p.Dir)}
+			return obstacle{err: ais.Errorf(ais.Unavailable, "it is new while the disk that was at %s is missing", p.Dir)}
 		}
 	}
 	if err := checkBlank(ctx, drive); err != nil {

@@ -24,7 +24,7 @@ func drawSchedule(seed uint64) schedule {
 	urn := drawKinds(random, s.shape)
 	victim := random.IntN(s.shape.nodes)
 	overlapMax := oneOf(random, 2, 3, 4) // faults that last at the same time
-	steps := oneOf(random, 45, 45, 90, 180)
+	steps := oneOf(random, 20, 20, 30, 45, 45, 90, 180)
 	var lasting []int
 	for label := 1; label <= steps; label++ {
 		a := action{label: label, pause: drawPause(random)}
@@ -61,7 +61,7 @@ func drawSchedule(seed uint64) schedule {
 
 func drawShape(random *rand.Rand, seed uint64) shape {
 	c := shape{seed: seed, nodes: oneOf(random, 1, 1, 1, 2, 3, 3, 3, 3, 4, 4, 5, 6), disks: oneOf(random, 1, 2, 2, 3), versions: "none",
-		outAfter: oneOf(random, 3, hour, hour), feed: random.IntN(5) == 0, cold: true, aged: true}
+		outAfter: oneOf(random, 3, hour, hour), feed: random.IntN(5) == 0, cold: true, aged: random.IntN(2) == 0}
 	if c.nodes == 1 {
 		c.disks++
 	}

@@ -49,7 +49,7 @@ func (s *survey) absenceNotes(view *control.View) (notes []note) {
 			continue
 		}
 		found.absent = []ais.NodeID{n.ID}
-		restored := n.State == cmap.Out && n.Since <= view.Map().Settled()
+		restored := n.State == cmap.Out && n.Since <= view.Map().Settled() && effectOnBuckets(view, s.buckets) == ""
 		if !n.IsTarget() || restored {
 			found.causes = 0
 		}

@@ -194,7 +194,7 @@ var kinds = []kind{
 	{code: codeCopiesAway, severity: warning, title: "Some copies are out of service", follows: absence},
 	{code: codeTooFewCopies, severity: warning, title: "The cluster is too small for its copies"},
 	{code: codeOneDisk, severity: info, title: "Your data is on one disk"},
-	{code: codePolicyMisfit, severity: warning, title: "The disks cannot carry an erasure code"},
+	{code: codePolicyMisfit, severity: warning, title: "The disks cannot carry an erasure code", follows: absence},
 	{code: codeSetsTooWide, severity: info, title: "Coded sets are to be rewritten"},
 	{code: codeSetsDoNotFit, severity: warning, title: "There is no room to rewrite coded sets"},
 	{code: codeRemovalWaits, severity: info, title: "A removal waits for narrower coded sets"},

@@ -117,9 +117,7 @@ func (d disk) outageNote() note {
 		n = d.note(codeDiskHangs, "is paused: it hangs").and("It returns by itself if it responds within cluster.out_after, and is rebuilt otherwise").
 			step("Check the disk and its cable", "")
 	case d.Unadopted != "":
-		return d.note(codeDiskBlank, "is lost, and the blank disk at its place is not adopted: %s", d.Unadopted).
-			step("If the old disk is only not mounted, mount it", "").
-			step("Otherwise correct that cause, or put the blank disk into service", d.command("replace"))
+		return d.blankNote()
 	case d.Well:
 		enable := "If you trust the disk, put it back into service"
 		if d.Returns {
@@ -145,6 +143,18 @@ func (d disk) outageNote() note {
 		n = n.and("Its device is %s", d.Mount.Device)
 	}
 	return n
+}
+
+// blankNote describes a lost disk at whose place a blank one is mounted.
+func (d disk) blankNote() note {
+	cause, needsForce := strings.CutSuffix(d.Unadopted, forceAdvice)
+	n := d.note(codeDiskBlank, "is lost, and the blank disk at its place is not adopted: %s", cause).
+		step("If the old disk is only not mounted, mount it", "")
+	if needsForce {
+		return n.lastResort("Only if it is gone for good, and no other disk can return, put the blank disk into service", d.command("replace")+" --force",
+			"the writes that only the old disk has")
+	}
+	return n.step("Otherwise put the blank disk into service. If that cause prevents it, correct it first", d.command("replace"))
 }
 
 // lostNote has the first line of the error, which is the cause. The others repeat it for each part of the store.

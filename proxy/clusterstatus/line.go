@@ -54,7 +54,7 @@ func leftOutNote(n *surveyed, drive LeftOutDrive) note {
 	attach := "ais storage mountpath attach " + n.ID.String() + " " + shellWord(drive.Path)
 	switch {
 	case drive.Retried: // no command, because that would also attach an empty mount point
-		return found.step("Mount its disk, and let the server write there; it then adds the drive by itself", "")
+		return found.step("Mount all disks of that host, and let the server write there; it then adds the drive by itself", "")
 	case drive.NoRoom:
 		return found.step("Take it off the line, or mount a larger disk there and restart", "").
 			step("Or add it although uploads may stop", strings.Replace(attach, " attach ", " attach --force ", 1))

@@ -25,6 +25,8 @@ func TestEachFaultOfADiskHasItsSteps(t *testing.T) {
 		{api.Mountpath{State: api.StateLost, Error: "is its disk mounted?", Missed: 2}, codeDiskAbsent, "is its disk mounted? It has 2 slots"},
 		{api.Mountpath{State: api.StateLost, Absent: true, Returns: true}, codeDiskAbsent, "returns by itself"},
 		{api.Mountpath{State: api.StateLost, Absent: true, Unadopted: "it is a bind mount"}, codeDiskBlank, "mountpath replace"},
+		{api.Mountpath{State: api.StateLost, Unadopted: "it may hold the only copy" + forceAdvice}, codeDiskBlank, "only copy. If the old disk"},
+		{api.Mountpath{State: api.StateLost, Path: "/d", Unadopted: "it may hold the only copy" + forceAdvice}, codeDiskBlank, "/d --force'"},
 		{api.Mountpath{State: api.StateLost, Error: "input/output error", Well: true}, codeDiskWell, "mountpath enable"},
 		{api.Mountpath{State: api.StateLost, Error: "input/output error\nlock: again", Mount: mounted}, codeDiskFailed,
 			"is lost: input/output error. Its device is /dev/sdb"},

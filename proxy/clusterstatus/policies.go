@@ -84,6 +84,7 @@ type shardDisks struct {
 func (s *survey) shardDisks(m *cmap.Map) (_ shardDisks, known bool) {
 	d := shardDisks{m: m}
 	for _, n := range s.nodes {
+		d.lost = d.lost || n.IsTarget() && n.State == cmap.Out
 		if !n.Member() {
 			continue
 		}
@@ -119,7 +120,7 @@ func (d shardDisks) nearest(p ais.Policy) string {
 	return ais.Policy{Copies: min(p.Parity+1, max(disks, 1))}.String()
 }
 
-// misfit says why the disks cannot carry a policy, and which one they can. While a disk is lost, the remedy is that disk.
+// misfit says why the disks cannot carry a policy, and which one they can. While a node or disk is lost, the remedy is that one.
 func (d shardDisks) misfit(p ais.Policy) []note {
 	if p.Data == 0 || p.Auto || d.carry(p.Data, p.Parity) { // auto follows the disks
 		return nil
@@ -134,7 +135,7 @@ func (d shardDisks) misfit(p ais.Policy) []note {
 			p, p.Data+p.Parity).and("New objects get a narrower code or stay replicated, which takes more space")
 	}
 	if d.lost {
-		return []note{n.step("Bring back or replace the lost disks", "")}
+		return []note{n.step("Bring back or replace the nodes and disks that are out of service", "")}
 	}
 	return []note{n.step(add+", or change the policy to "+d.nearest(p), "")}
 }

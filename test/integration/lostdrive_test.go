@@ -277,3 +277,27 @@ func TestForceNewFindsTheMountpathOfASecondDrive(t *testing.T) {
 		t.Errorf("got %+v, error %v, want node %s again", after, err, before.Nodes[0].ID)
 	}
 }
+
+func TestANewDriveIsAddedOnceAMissingOneIsReplaced(t *testing.T) {
+	t.Parallel()
+	if os.Getuid() != 0 {
+		inNamespace(t)
+		return
+	}
+	top := t.TempDir()
+	drive := func(i int) string { return filepath.Join(top, fmt.Sprint("disk", i)) }
+	for i := 1; i <= 4; i++ {
+		importOK(t, os.Mkdir(drive(i), 0o755))
+		mountTmpfs(t, drive(i), 256<<20)
+	}
+	_, n, _ := layOutServer(t)
+	n.command = []string{"server", top + "/disk{1...3}", "--address", n.address()}
+	n.startServer()
+	n.stop()
+	importOK(t, syscall.Unmount(drive(3), 0))
+	n.command[1] = top + "/disk{1...4}"
+	n.startServer()
+	awaitLogged(t, n, "it is new while")
+	mountTmpfs(t, drive(3), 256<<20)
+	awaitLogged(t, n, "do=attach mountpath="+drive(4))
+}

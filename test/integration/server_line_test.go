@@ -325,7 +325,7 @@ func TestServerSaysWhatItsLineDoesNotGet(t *testing.T) {
 
 	start(small, late, first)
 	awaitNote("drive-left-out", "attach --force")
-	awaitNote("drive-left-out", "Mount its disk")
+	awaitNote("drive-left-out", "Mount all disks")
 	importOK(t, os.Symlink(large, late)) // a mount in one step, wherever the test's folders are
 	eventually(t, hangMax, "the late drive is attached", func() error {
 		if !strings.Contains(n.logText(), "do=attach mountpath="+late) {
