@@ -298,6 +298,6 @@ func TestANewDriveIsAddedOnceAMissingOneIsReplaced(t *testing.T) {
 	n.command[1] = top + "/disk{1...4}"
 	n.startServer()
 	awaitLogged(t, n, "it is new while")
-	mountTmpfs(t, drive(3), 256<<20)
+	importOK(t, syscall.Mount("tmpfs", drive(3), "tmpfs", 0, "size=256m"))
 	awaitLogged(t, n, "do=attach mountpath="+drive(4))
 }

@@ -1,6 +1,6 @@
 //go:build simulation
 
-package simulated
+package thrash
 
 import (
 	"runtime"
@@ -12,9 +12,9 @@ import (
 //go:linkname startingStackSize runtime.startingStackSize
 var startingStackSize uint32
 
-// PrepareMemory spares new goroutines the growth of their stacks, and gives the first GiB of the heap huge pages where the
+// prepareMemory spares new goroutines the growth of their stacks, and gives the first GiB of the heap huge pages where the
 // kernel has them. It needs GODEBUG=adaptivestackstart=0.
-func PrepareMemory() {
+func prepareMemory() {
 	startingStackSize = 16 << 10
 	_ = unix.Madvise(make([]byte, 1<<30), unix.MADV_HUGEPAGE) // only the speed depends on it
 	runtime.GC()
