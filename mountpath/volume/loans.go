@@ -19,8 +19,15 @@ func (s *Store) Loans() Loans { return Loans{s} }
 
 // Uncoded returns the bytes of the records that wait for erasure coding. It is exact for the volumes that have not
 // changed since their last count, and has the others counted in the background. Until then, it takes their changes for
-// those of such records. A bucket counts once Store.Uncoded has been asked about it.
+// those of such records. A bucket counts once Store.Uncoded has been asked about it. If it is no longer erasure-coded,
+// this call has its list dropped in the background.
 func (l Loans) Uncoded() (bytes int64) {
+	buckets, _ := l.s.uncoded.followed()
+	for _, bucket := range buckets {
+		if !l.s.codes(bucket) {
+			l.s.uncoded.ask(bucket)
+		}
+	}
 	for id, t := range l.s.uncoded.allTallies() {
 		f := l.s.file(id)
 		if f == nil {

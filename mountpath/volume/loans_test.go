@@ -59,6 +59,21 @@ func TestUncodedBytesAreOnlyThoseThatWaitForCoding(t *testing.T) {
 	}
 }
 
+func TestABucketThatChangesToCopiesStopsWaitingForCoding(t *testing.T) {
+	const size = 20_000
+	c := newScript(t)
+	c.must(c.s.ListUncoded(c.ctx, plainBucket))
+	c.must(c.s.ListUncoded(c.ctx, versionedBucket))
+	c.put("copied", noise(1, 3*size))
+	c.putVersion("coded", noise(2, size)) // in the same volume
+	c.s.opt.Coded = func(bucket ais.BucketID) bool { return bucket == versionedBucket }
+	c.countUncoded()
+	c.must(c.s.scanAsked(c.ctx))
+	if got := c.countUncoded(); got < size || got >= 2*size {
+		t.Errorf("got %d bytes, want those of one object of %d", got, size)
+	}
+}
+
 func TestASetLeavesOutWhatWouldBeMostlyPadding(t *testing.T) {
 	for name, c := range map[string]struct {
 		sizes  []int64

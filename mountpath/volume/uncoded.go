@@ -39,7 +39,7 @@ type uncodedTable struct {
 
 	mu      sync.Mutex
 	buckets map[ais.BucketID]*followed
-	asked   map[ais.BucketID]bool  // for the next step of their scan
+	asked   map[ais.BucketID]bool  // for the next step of their scan, or the end of their list
 	epoch   ais.Epoch              // as in spaceFollowEpoch
 	tallies map[ais.VolumeID]tally // of the volumes in any list
 	scans   int                    // counts the ends of scans and of lists, which outdate a count that is under way

@@ -160,7 +160,7 @@ func (s *Store) runUncoded(ctx context.Context) {
 
 func (s *Store) scanAsked(ctx context.Context) (failed error) {
 	for _, bucket := range s.uncoded.takeAsked() {
-		done, err := s.scanStep(ctx, bucket)
+		done, err := s.followPolicy(ctx, bucket)
 		if err != nil {
 			failed = err
 		} else if !done {
@@ -169,6 +169,16 @@ func (s *Store) scanAsked(ctx context.Context) (failed error) {
 	}
 	return failed
 }
+
+// followPolicy makes a step of a bucket's scan, or drops its list if it is no longer erasure-coded.
+func (s *Store) followPolicy(ctx context.Context, bucket ais.BucketID) (done bool, err error) {
+	if s.codes(bucket) {
+		return s.scanStep(ctx, bucket)
+	}
+	return true, s.tidyBucket(ctx, bucket)
+}
+
+func (s *Store) codes(bucket ais.BucketID) bool { return s.opt.Coded == nil || s.opt.Coded(bucket) }
 
 func (s *Store) tidyUncoded(ctx context.Context) error {
 	buckets, epoch := s.uncoded.followed()
@@ -188,7 +198,7 @@ func (s *Store) tidyUncoded(ctx context.Context) error {
 }
 
 func (s *Store) tidyBucket(ctx context.Context, bucket ais.BucketID) error {
-	if s.opt.Coded != nil && !s.opt.Coded(bucket) {
+	if !s.codes(bucket) {
 		err := takeToken(ctx, s.uncoded.turn)
 		if err != nil {
 			return err
