@@ -219,3 +219,16 @@ func TestCopiesThatWaitForCodingCountAsCoded(t *testing.T) {
 		wantTiB(t, "the room after no change", holding(s, 3).WithDisks(1, disks).AfterBytes, want)
 	}
 }
+
+func TestCopiesThatFillNoSetGiveNoRoom(t *testing.T) {
+	var targets [][]api.Mountpath
+	for i := range 6 {
+		d := disk(fmt.Sprint(i), 1, 1)
+		d.UncodedBytes = 3 * ais.ExtentMax
+		targets = append(targets, node(d))
+	}
+	got := cluster(t, "ec=4+2", targets...).Space()
+	if got.Room.Bytes != 0 || got.CodingBytes != 6*3*ais.ExtentMax {
+		t.Errorf("got %d bytes of room while %d wait, want no room and all bytes", got.Room.Bytes, got.CodingBytes)
+	}
+}

@@ -100,6 +100,10 @@ type filesystem struct {
 // garbageKept is the part of a disk's data that may be garbage although vacuum has done all that it does in a shortage.
 const garbageKept = 25
 
+// uncodedKept is how many bytes of a disk's copies may stay although urgent coding has done all that it does. They are
+// too few to fill the data shards of a set evenly, and its padding would take what coding saves.
+const uncodedKept = 4 * ais.ExtentMax
+
 func (f *filesystem) add(n *cmap.Node, m *api.Mountpath) {
 	f.disks = append(f.disks, room.Disk{Node: n.ID, Zone: n.Zone, Name: m.Path, Capacity: m.Pool == api.PoolCapacity})
 	f.sharing = max(f.sharing, m.Sharing, len(f.disks))
@@ -110,7 +114,7 @@ func (f *filesystem) add(n *cmap.Node, m *api.Mountpath) {
 		return
 	}
 	f.returning += m.WaitingBytes + max(m.GarbageBytes-m.Used/garbageKept, 0)
-	f.coding += m.UncodedBytes
+	f.coding += max(m.UncodedBytes-uncodedKept, 0)
 }
 
 // divide gives each mountpath an equal part of the space, once so many bytes of theirs are freed.
