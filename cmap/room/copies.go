@@ -56,11 +56,13 @@ func copyShares(nodes []node, copies int) []uint64 {
 }
 
 // lostToChance returns by how many bytes the fullest disk of a node ends the uploads early, because slots are counted and
-// not measured. It is one standard deviation for objects of 8 MiB. With three copies on eight disks, that is 7 % if each
-// has 1 GiB, and 0.2 % if each has 1 TiB. A disk with a copy of everything loses nothing.
+// not measured. It is one standard deviation for objects of 8 MiB. With three copies on eight disks, that is 2 % if each
+// has 10 GiB, and 0.2 % if each has 1 TiB. A disk with a copy of everything loses nothing.
+//
+// It is at most a sixteenth, so that the figure is also within a tenth of a fill that loses nothing.
 func lostToChance(bytes int64, share uint64, disks int) int64 {
 	const objectBytes = 8 << 20
 	missed := uint64(disks)*cmap.WholeShare - share
 	variance := float64(bytes) * objectBytes * float64(missed) / float64(share)
-	return min(int64(math.Sqrt(variance)), bytes/8)
+	return min(int64(math.Sqrt(variance)), bytes/16)
 }

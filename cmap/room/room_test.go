@@ -123,6 +123,15 @@ func TestFitIsNearWhatWasMeasured(t *testing.T) {
 	}
 }
 
+func TestFitIsNearAnEvenFillOfSmallDisks(t *testing.T) {
+	const size = 256 << 20
+	disks := slices.Repeat([]Disk{{Node: 1, Size: size}}, 6)
+	got := Fit(Empty(disks), ais.Policy{Copies: 3}).Bytes
+	if even := int64(2 * size); got < even*9/10 {
+		t.Errorf("%d bytes fit, want at least nine tenths of %d", got, even)
+	}
+}
+
 func TestFitBeside(t *testing.T) {
 	for _, c := range []struct {
 		shape, policy, load string
