@@ -44,7 +44,7 @@ func wideSetsNote(view *control.View, nodes []api.Node, buckets int) note {
 	switch {
 	case auto.HeldUnix != 0:
 		return describe(codeSetsTooWide).and("That begins at %s, unless more hardware comes or goes", moment(autocode.HeldUntil(view, auto))).
-			step("If you have added all nodes and disks, begin now", "ais start vacuum")
+			step("If no further node or disk is to come or go, begin now", "ais start vacuum")
 	case slices.ContainsFunc(nodes, func(n api.Node) bool { return slices.ContainsFunc(n.Mountpaths, nearlyFull) }):
 		return describe(codeSetsDoNotFit).and("A disk is nearly full, and the sets that do not fit stay as they are").
 			step("Add disks, or delete objects", "")

@@ -86,7 +86,7 @@ func (s *survey) loadWithout(view *control.View, d control.Departure, pooled boo
 			disks = shardPool(disks)
 		}
 		for _, m := range disks {
-			load.used += m.Used
+			load.used += m.Used - m.WaitingBytes
 			if m.State == api.StateEnabled {
 				load.size += staying[m.ID]
 			}

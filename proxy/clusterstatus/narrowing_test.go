@@ -16,6 +16,7 @@ import (
 // Four nodes of 100 GiB have sets of 2+2. Without one, the objects take three times their size on 300 GiB.
 func TestWhetherNarrowedSetsFit(t *testing.T) {
 	const gib = 1 << 30
+	const kept = 25 * gib // for a backup, and so as good as free
 	for name, c := range map[string]struct {
 		objects, shards, other int64 // GiB in all
 		fits                   bool
@@ -31,7 +32,7 @@ func TestWhetherNarrowedSetsFit(t *testing.T) {
 			disk := ais.MountpathID(n.State.Self())
 			cluster.Apply(control.NodeDisks{ID: n.State.Self(), Disks: []control.Disk{{ID: disk, SizeMiB: 100 << 10}}})
 			s.nodes = append(s.nodes, surveyed{report: &NodeReport{Shards: &api.Shards{Bytes: c.shards * gib / 4},
-				Mountpaths: []api.Mountpath{{ID: disk.String(), State: api.StateEnabled, Used: (c.shards + c.other) * gib / 4}}}})
+				Mountpaths: []api.Mountpath{{ID: disk.String(), State: api.StateEnabled, Used: (c.shards+c.other)*gib/4 + kept, WaitingBytes: kept}}}})
 		}
 		view, d := cluster.Nodes[0].View(), control.Departure{Node: 4}
 		load := s.loadWithout(view, d, false)
@@ -65,6 +66,17 @@ func TestTheStatusSaysWhatWideSetsWaitFor(t *testing.T) {
 		}
 		if got.code != c.want || !strings.Contains(got.text, c.says) {
 			t.Errorf("%s: got %+v, want %q with %q", name, got, c.want, c.says)
+		}
+	}
+}
+
+func TestALowToleranceNamesTheCommandThatEndsTheHold(t *testing.T) {
+	cluster := nodetest.New(t, 2)
+	b := cluster.Apply(control.BucketCreate{Bucket: ais.Bucket{Name: "photos", Policy: ais.PolicyAuto}}).Bucket
+	for held, want := range []string{"ais show job", "ais start vacuum"} {
+		cluster.Apply(control.AutoSet{Auto: control.Auto{Data: 2, Widest: 2, HeldUnix: int64(held)}})
+		if got := lowNote(cluster.Nodes[0].View(), b, &tolerance.Bucket{Coded: true, Widest: 6}, true).steps[0].Command; got != want {
+			t.Errorf("held %d: got the step %q, want %q", held, got, want)
 		}
 	}
 }
