@@ -20,7 +20,8 @@ func (s *Service) Spare(ctx context.Context, version ais.MapVersion, nodes []ais
 }
 
 func spared(impact tolerance.Impact, nodes []ais.NodeID) (bool, error) {
-	harmless := len(impact.Unavailable) == 0 && len(impact.ReadOnly) == 0
+	// What a node that is down already costs does not show as an effect of its removal, but as the present state.
+	harmless := len(impact.Unavailable) == 0 && len(impact.ReadOnly) == 0 && len(impact.Paused) == 0
 	for _, b := range impact.Buckets {
 		harmless = harmless && b.Slots == 0 && b.Sets == 0
 	}

@@ -18,6 +18,7 @@ func TestSpared(t *testing.T) {
 		{name: "no survey", unknown: true},
 		{name: "harmless", impact: tolerance.Impact{Assessed: true, Repair: silent(2)}, want: true},
 		{name: "no writes", impact: tolerance.Impact{Assessed: true, ReadOnly: []ais.BucketID{1}}},
+		{name: "no writes while the node is down", impact: tolerance.Impact{Assessed: true, Paused: []ais.BucketID{1}}},
 		{name: "the node is silent", impact: tolerance.Impact{Assessed: true, Buckets: unreadable, Repair: silent(1)}},
 		{name: "another is silent", impact: tolerance.Impact{Assessed: true, Buckets: unreadable, Repair: silent(2)}, unknown: true},
 	} {
