@@ -26,6 +26,8 @@ type passage struct {
 	slot  chan struct{} // where it has its place while it is held
 	pause time.Duration
 
+	declined string // why a home has not served the last attempt: a value of headerNotServed, or empty
+
 	shares int // of Gateway.keep, for the body
 
 	locateFailed bool // the bytes must come from the serving node
@@ -34,6 +36,7 @@ type passage struct {
 const (
 	messageNobody = "the node that serves this request is temporarily unreachable"
 	messageBusy   = "too many requests are waiting for an unreachable node"
+	messageDisks  = "the bucket has too few disks for a write in service; 'ais show cluster' has the next step"
 )
 
 // run takes the request to its end. It goes round only while its body can be read from the beginning.
@@ -57,6 +60,7 @@ func (p *passage) run() {
 
 // try reports whether the request has been answered.
 func (p *passage) try() bool {
+	p.declined = ""
 	home, ok := decide(p.g.config.Places, &p.subject)
 	if !ok {
 		p.record().Fail(trace.Failure{Cause: trace.Unavailable})
@@ -103,10 +107,15 @@ func (p *passage) anyCopy() bool { return p.safe() && p.client.body.Size() == 0 
 
 func (p *passage) ready() bool {
 	err := p.g.config.Ready(p.subject.bucket, p.subject.name, !p.anyCopy())
-	if err != nil {
-		p.record().Fail(trace.Failure{Cause: trace.NotReady, Err: err})
+	if err == nil {
+		return true
 	}
-	return err == nil
+	p.record().Fail(trace.Failure{Cause: trace.NotReady, Err: err})
+	p.declined = notServedReady
+	if ais.NounOf(err) == ais.NounCopies {
+		p.declined = notServedDisks
+	}
+	return false
 }
 
 // here has the request served by this node, and reports whether that has answered it: the map may have changed, or
@@ -151,7 +160,7 @@ func (p *passage) hold(changed <-chan struct{}) string {
 	}
 	left := limits.Hold - time.Since(p.began)
 	if left <= 0 {
-		return messageNobody
+		return p.whyUnserved()
 	}
 	pause := p.pause/2 + rand.N(p.pause/2+1) // so that those that wait do not come all at once
 	p.pause = min(2*p.pause, limits.Longer)
@@ -165,6 +174,14 @@ func (p *passage) hold(changed <-chan struct{}) string {
 		return messageNobody
 	}
 	return ""
+}
+
+// whyUnserved is the message of a request that gets no further attempt.
+func (p *passage) whyUnserved() string {
+	if p.declined == notServedDisks {
+		return messageDisks
+	}
+	return messageNobody
 }
 
 // release ends holding, and gives back what was taken.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/internal/httpserver"
 	"github.com/ais/ais/internal/transport"
 )
@@ -115,6 +116,23 @@ func TestHoldingEnds(t *testing.T) {
 	}
 	if gateway.counted("failed") != 1 || gateway.counted("held") != 1 {
 		t.Error("the failure was not counted")
+	}
+}
+
+func TestPausedWriteNamesItsCause(t *testing.T) {
+	paused := func(c *Config) {
+		c.Limits.Hold = time.Millisecond
+		c.Ready = func(string, string, bool) error { return ais.NounErrorf(ais.Unavailable, ais.NounCopies, "one disk") }
+	}
+	b := newBoard()
+	gateway, home := start(t, 1, b, paused), start(t, 2, b, paused)
+	b.set("", home.home())
+	for _, entrance := range []*node{gateway, home} {
+		for _, body := range []string{"", "hello", strings.Repeat("x", 2<<20)} {
+			if a := entrance.do("PUT", "/bbb/n", body); a.status != 503 || !strings.Contains(a.body, "too few disks") {
+				t.Errorf("%d bytes through node %d: got %d %q, %v", len(body), entrance.id, a.status, a.body, a.err)
+			}
+		}
 	}
 }
 

@@ -41,6 +41,7 @@ var channels = [...]string{httpserver.ChannelOpen: "open", httpserver.ChannelLoc
 const (
 	notServedStale = "stale-map" // the home is another node, by the map of who answers
 	notServedReady = "not-ready" // it is the home, but may not serve just now: no lease, starting, stopping
+	notServedDisks = "few-disks" // it is the home, but too few disks are in service for a write
 )
 
 // mark is headerPassed.

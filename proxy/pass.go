@@ -74,6 +74,7 @@ func (p *passage) passOn(home Home) (answered bool) {
 	}
 	answer := &reply{from: home, resp: resp, cancel: a.end, metrics: p.g.metrics}
 	if err := p.check(home, resp); err != nil {
+		p.declined = string(resp.Header.Peek(headerNotServed))
 		p.blame(home, err)
 		answer.drop()
 		return p.usedUp()
@@ -141,6 +142,7 @@ func (p *passage) ask(home Home) (good bool, err error) {
 	good = resp.StatusCode() == fasthttp.StatusNoContent
 	_ = resp.CloseBodyStream()
 	if !good {
+		p.declined = string(resp.Header.Peek(headerNotServed))
 		p.g.noted(home.Node, false)
 	}
 	return good, nil
@@ -197,7 +199,7 @@ func (p *passage) usedUp() bool {
 	if p.client.body.Rewind() {
 		return false
 	}
-	p.g.refuse(p.ctx, p.door, fasthttp.StatusServiceUnavailable, messageNobody)
+	p.g.refuse(p.ctx, p.door, fasthttp.StatusServiceUnavailable, p.whyUnserved())
 	return true
 }
 

@@ -43,7 +43,7 @@ func (g *Gateway) Receive(ctx *fasthttp.RequestCtx) {
 		return
 	case !guest && !p.ready():
 		g.metrics.unready.Inc()
-		notServed(ctx, notServedReady)
+		notServed(ctx, p.declined)
 		return
 	case m.ask:
 		ctx.Response.SetStatusCode(fasthttp.StatusNoContent)
