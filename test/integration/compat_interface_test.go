@@ -250,20 +250,31 @@ func jsonNames(t *testing.T, source string) compat.Inventory {
 	return found
 }
 
-// TestCompatFormatTable checks that the last documented version of each format is the one in the code.
+// TestCompatFormatTable checks that the documented version of each format is the one in the code, and has its commit.
 func TestCompatFormatTable(t *testing.T) {
-	row := regexp.MustCompile("(?m)^\\| ([^|]+) \\| (\\d+) \\| `[0-9a-f]{7,40}` \\| `(\\w+)` in `(\\S+)` \\|$")
-	newest := map[string][]string{}
-	for _, m := range row.FindAllStringSubmatch(sourceText(t, workingTree, "docs/compatibility.md"), -1) {
-		newest[m[1]] = m[2:]
+	const page = "docs/internals/disk-format.md"
+	text := between(sourceText(t, workingTree, page), "\n## Format versions", "\n## ")
+
+	commits := map[string]int{} // by "format: version"
+	commitRow := regexp.MustCompile("(?m)^\\| `[0-9a-f]{7,40}` \\| (.+) \\|$")
+	for _, m := range commitRow.FindAllStringSubmatch(text, -1) {
+		for written := range strings.SplitSeq(m[1], "; ") {
+			commits[written]++
+		}
 	}
-	if len(newest) == 0 {
-		t.Fatal("docs/compatibility.md lists no format versions")
+
+	formatRow := regexp.MustCompile("(?m)^\\| ([^|]+) \\| (\\d+) \\| `(\\w+)` in `(\\S+)` \\|$")
+	formats := formatRow.FindAllStringSubmatch(text, -1)
+	if len(formats) == 0 {
+		t.Fatalf("%s lists no format versions", page)
 	}
-	for format, cells := range newest {
-		version, constant, file := cells[0], cells[1], cells[2]
+	for _, m := range formats {
+		format, version, constant, file := m[1], m[2], m[3], m[4]
 		if !regexp.MustCompile(`\b` + constant + ` += ` + version + `\b`).MatchString(sourceText(t, workingTree, file)) {
-			t.Errorf("%s: %s in %s is not %s: update docs/compatibility.md", format, constant, file, version)
+			t.Errorf("%s: %s in %s is not %s: update %s", format, constant, file, version, page)
+		}
+		if got := commits[format+": "+version]; got != 1 {
+			t.Errorf("%s: %s names %d commits for version %s, want 1", format, page, got, version)
 		}
 	}
 }
