@@ -62,6 +62,7 @@ func runGuides(t *testing.T, source string, pages []string, programs func(page s
 		t.Run(strings.TrimSuffix(filepath.Base(page), ".md"), func(t *testing.T) {
 			t.Parallel()
 			cli, bin := programs(page)
+			script := withOwnServers(t, script)
 			shell := newGuideShell(t, cli, script)
 			shell.source = source
 			var flags []string
@@ -78,11 +79,10 @@ func runGuides(t *testing.T, source string, pages []string, programs func(page s
 				symlink(t, miniotest.Program(t, "mc"), filepath.Join(shell.bin, "mc"))
 				shell.env = []string{"MINIO_URL=" + old.URL, "MINIO_ROOT_USER=" + old.AccessKey, "MINIO_ROOT_PASSWORD=" + old.SecretKey}
 			}
-			if strings.Contains(script, "SFTP_PORT") {
-				shell.env = append(shell.env, "SFTP_PORT="+strconv.Itoa(testport.Take(t, 1)))
-			}
-			if strings.Contains(script, "SERVER_PORT") {
-				shell.env = append(shell.env, "SERVER_PORT="+strconv.Itoa(testport.Take(t, 1)))
+			for _, variable := range []string{"SFTP_PORT", "SERVER_PORT"} { // in the guides of 0.7.0
+				if strings.Contains(script, variable) {
+					shell.env = append(shell.env, variable+"="+strconv.Itoa(testport.Take(t, 1)))
+				}
 			}
 			if strings.Contains(script, "import webdataset") {
 				shell.env = append(shell.env, webDatasetPath(t))
@@ -98,6 +98,32 @@ func runGuides(t *testing.T, source string, pages []string, programs func(page s
 			}
 		})
 	}
+}
+
+var (
+	// guideServer matches the line that a reader runs in a terminal of its own.
+	guideServer = regexp.MustCompile(`(?m)^ais server .*$`)
+	// guideSFTPPort matches the port of the SFTP server, and no longer number.
+	guideSFTPPort = regexp.MustCompile(`(:|-P )2022\b`)
+)
+
+// inServerTerminal defines a shell function that does what a reader does in the server's terminal: it stops the
+// previous server, starts the one in its arguments, and waits until that serves. It is one line, to keep the page's numbers.
+const inServerTerminal = `in_server_terminal() { ` +
+	`if [[ -v server_pid ]]; then kill "$server_pid"; wait "$server_pid"; fi; ` +
+	`"$@" --address 127.0.0.1:9000 & server_pid=$!; ` +
+	`until curl -sf http://127.0.0.1:9000/minio/health/cluster; do kill -0 "$server_pid"; sleep 1; done; }; `
+
+// withOwnServers adapts a script that starts servers: `ais server` runs in the background, and each server gets a free port.
+func withOwnServers(t *testing.T, script string) string {
+	if guideServer.MatchString(script) {
+		script = inServerTerminal + guideServer.ReplaceAllString(script, "in_server_terminal $0")
+		script = strings.ReplaceAll(script, "127.0.0.1:9000", "127.0.0.1:"+strconv.Itoa(testport.Take(t, 1)))
+	}
+	if strings.Contains(script, "rclone serve sftp") {
+		script = guideSFTPPort.ReplaceAllString(script, "${1}"+strconv.Itoa(testport.Take(t, 1)))
+	}
+	return script
 }
 
 // webDatasetPath returns the PYTHONPATH under which python3 finds what .ci/tools installs of WebDataset.
@@ -124,6 +150,12 @@ func TestGuideShellReportsTheFailingLine(t *testing.T) {
 		"false | cat":    "line 13",
 		"x=$(false)":     "line 13",
 		"echo $MISTYPED": "MISTYPED: unbound variable",
+
+		"cat file  # prints: word": "<nil>",
+		"cat file  # prints: wor":  "line 13",
+		"cat gone  # fails: gone":  "<nil>",
+		"cat gone  # fails: quota": "line 13",
+		"cat file  # fails: word":  "line 13",
 	} {
 		shell := newGuideShell(t, program, guideScript(start+last+"\ntrue\n```\n"))
 		if got := fmt.Sprint(shell.run(t.Context(), os.DevNull)); !strings.Contains(got, want) {
@@ -141,13 +173,25 @@ func guideScript(page string) string {
 		case inside && text == "```":
 			inside = false
 		case inside:
-			script.WriteString(strings.TrimPrefix(line, indent))
+			script.WriteString(withExpectation(strings.TrimPrefix(line, indent)))
 		case text == "```sh":
 			indent, _, inside = strings.Cut(line, text)
 		}
 		script.WriteByte('\n')
 	}
 	return script.String()
+}
+
+// withExpectation turns the comment of a command into its check. "# prints: TEXT" demands that line in the output,
+// and "# fails: TEXT" a failure whose message has the text.
+func withExpectation(line string) string {
+	if command, text, ok := strings.Cut(line, "  # prints: "); ok {
+		return fmt.Sprintf("%s | grep -Fx '%s'", command, text)
+	}
+	if command, text, ok := strings.Cut(line, "  # fails: "); ok {
+		return fmt.Sprintf("{ ! %s; } 2>&1 | grep -F '%s'", command, text)
+	}
+	return line
 }
 
 // guideShell runs one page's script in an empty directory, with a home directory of its own.
