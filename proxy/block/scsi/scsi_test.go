@@ -131,6 +131,17 @@ func TestEachSessionIsToldOnceOfGrowthAndResets(t *testing.T) {
 	expect(t, "closed unit", run(sessions[0], scsi.CDB{testUnitReady}, nil), "gone")
 }
 
+func TestWriteSameOfZerosFreesItsRange(t *testing.T) {
+	const count = 2 * chunk / scsi.BlockSize
+	device := scsitest.NewMemory(4<<20, chunk)
+	n := attach(t, device)
+	expect(t, "pattern", run(n, cdb16(writeSame16, 0, 0, count), blocks(7, 1)), "good")
+	expect(t, "zeros without the UNMAP bit", run(n, cdb16(writeSame16, 0, 0, count), blocks(0, 1)), "good")
+	if length, allocated, err := device.Extent(t.Context(), 0, 4<<20); length != 4<<20 || allocated || err != nil {
+		t.Errorf("got %d bytes, allocated %v, %v, want an empty device", length, allocated, err)
+	}
+}
+
 func TestWriteSameFillsExactlyItsRange(t *testing.T) {
 	device := scsitest.NewMemory(4<<20, chunk)
 	n := attach(t, device)

@@ -44,8 +44,9 @@ func writeSame(c *command) Result {
 	}
 	block := c.Buffer[:BlockSize]
 	clear(block[out:])
-	// A discarded block reads as zeros, so any other content has to be written.
-	if flags&sameUnmap != 0 && slices.Max(block) == 0 {
+	// A discarded block reads as zeros, so any other content has to be written. Zeros are discarded even without the UNMAP
+	// bit: writing them would reserve no space, because every write takes new space.
+	if slices.Max(block) == 0 {
 		return c.discard(s)
 	}
 	for filled := BlockSize; filled < len(c.Buffer); {
