@@ -81,6 +81,7 @@ func (n *node) reserveISCSI(ctx context.Context) error {
 func (n *node) openBlock(g *group) {
 	n.block = block.New(block.Config{State: n.state, Network: n.network.ByID(), Epoch: n.epoch, Store: chunk.OnTarget(n.holds),
 		Key: n.keys.Key, Report: n.reportFailure, Log: n.log, Portal: n.cfg.ISCSIAdvertise,
+		List: n.everywhere.List, CatchUp: n.catchup.State().CatchUp,
 		TookOver: func(v ais.MapVersion) bool {
 			t, err := n.holds()
 			return err == nil && t.Map().Version() == v && t.AllReady()

@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/proxy/block/chunk"
 	"github.com/ais/ais/proxy/block/scsi"
 )
 
@@ -21,6 +22,7 @@ type export struct {
 	revision  ais.ControlIndex
 	ctx       context.Context // of all its units; once it has ended, only a new claim reopens the device
 	close     context.CancelFunc
+	disk      *chunk.Disk
 	unit      *scsi.Unit
 	snapshots map[uint64]*scsi.Unit // by layer
 }
@@ -70,6 +72,7 @@ func (s *Service) reconcile(ctx context.Context, v *control.View) (changed bool)
 			e = &export{owner: d.Owner, snapshots: map[uint64]*scsi.Unit{}}
 			e.ctx, e.close = context.WithCancel(ctx)
 			disk, before := s.Chunks.Open(d), s.before[d.ID]
+			e.disk = disk
 			s.surveys.Go(func() { disk.Survey(e.ctx, before) })
 			e.unit, s.exports[d.ID] = scsi.NewUnit(e.ctx, disk), e
 			s.config.Log.Info("block device opened", "device", d.ID, "name", d.Name)
@@ -106,7 +109,7 @@ func (s *Service) reconcileSnapshots(e *export, d *control.Device) {
 	}
 	for i := range d.Snapshots {
 		if snapshot := &d.Snapshots[i]; e.snapshots[snapshot.Layer] == nil {
-			e.snapshots[snapshot.Layer] = scsi.NewUnit(e.ctx, s.Chunks.OpenSnapshot(d, snapshot))
+			e.snapshots[snapshot.Layer] = scsi.NewUnit(e.ctx, e.disk.OpenSnapshot(d, snapshot))
 		}
 	}
 }

@@ -22,12 +22,18 @@ import (
 	"github.com/ais/ais/proxy/block/iscsi"
 )
 
+// listAbove is the number of chunks that take about as long to visit as one listing on a single node.
+const listAbove = 16
+
 // Config is what a Service is made of.
 type Config struct {
 	State   *nodestate.State
 	Network rpc.RoomCaller
 	Epoch   func() ais.Epoch
 	Store   chunk.Store
+	// List and CatchUp are those of chunk.Listing.
+	List    func(context.Context, *ais.ListRequest) (*ais.ListPage, error)
+	CatchUp func() error
 	// TookOver reports whether this node's target serves all its slots under a map.
 	TookOver func(ais.MapVersion) bool
 	// Key returns the cluster's sealing key.
@@ -66,7 +72,8 @@ type Service struct {
 // New returns a service. It starts nothing.
 func New(c Config) *Service {
 	s := &Service{config: c, exports: map[ais.BucketID]*export{}, before: map[ais.BucketID]ais.MapVersion{},
-		Chunks: &chunk.Client{State: c.State, Network: c.Network, Home: chunk.NewHome(c.State, c.Store, c.TookOver), Report: c.Report}}
+		Chunks: &chunk.Client{State: c.State, Network: c.Network, Home: chunk.NewHome(c.State, c.Store, c.TookOver), Report: c.Report,
+			Listing: chunk.Listing{List: c.List, CatchUp: c.CatchUp, Above: listAbove}}}
 	s.metrics = newMetrics(s)
 	server := func(serves bool) *iscsi.Server {
 		return iscsi.NewServer(iscsi.Config{Directory: directory{s, serves}, Log: c.Log, Observer: s.metrics,

@@ -4,7 +4,7 @@ import "slices"
 
 // table is the rules that are taken out, one at a time.
 func table() []mutation {
-	return append(slices.Concat(archiveTable(), holdingTable(), leaseTable(), recodeTable(), shardsTable(), snapshotsTable(), spaceTable(), formerTable(), storeTable(), remoteTable(), restoreTable(), removalTable(), sitesTable()), []mutation{
+	return append(slices.Concat(archiveTable(), blockTable(), holdingTable(), leaseTable(), recodeTable(), shardsTable(), snapshotsTable(), spaceTable(), formerTable(), storeTable(), remoteTable(), restoreTable(), removalTable(), sitesTable()), []mutation{
 		// Acknowledgement and visibility.
 		{"an acknowledged write is on every replica", "target", "TestAckWaitsForEveryReplica",
 			"target/group.go", edits{"return !w.at(m).held": "return false"}},
@@ -184,7 +184,7 @@ func table() []mutation {
 		{"block: a new owner learns of interrupted writes", "proxy/block/chunk", "TestOnlyDiscardsOfInterruptedWritesAreRecorded",
 			"proxy/block/chunk/home.go", edits{"failed = failed || err != nil": ""}},
 		{"block: a home that cannot be asked may have interrupted writes", "proxy/block/chunk", "TestDiscardsAreRecordedWhereAFormerHomeIsSilent",
-			"proxy/block/chunk/doubt.go", edits{"len(g.Nodes) > 0 && !heard(g.Nodes[0])": "false"}},
+			"proxy/block/chunk/doubt.go", edits{"len(g.Nodes) > 0 && !h.hasHeard(g.Nodes[0])": "false"}},
 		{"vacuum: a tombstone outlives the walked start of its volume", "mountpath/volume", "TestTombstoneOutlivesTheWalkedStartOfItsVolume",
 			"mountpath/volume/vacuumtail.go", edits{"keepTombs := row.VacuumTo > headerEnd": "keepTombs := false"}},
 		{"vacuum: a shortened volume holds back tombstones", "mountpath/volume", "TestTombstoneWaitsForTheEmptiedEndOfAnotherVolume",

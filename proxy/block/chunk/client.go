@@ -32,6 +32,7 @@ type Client struct {
 	State   *nodestate.State
 	Network rpc.RoomCaller
 	Home    *Home
+	Listing Listing
 	// Report tells the primary about a target that does not answer. It must not block.
 	Report func(ais.NodeID)
 

@@ -22,20 +22,31 @@ type Disk struct {
 	chunkSize int64
 	info      scsi.Info
 	merger    merger
-	history   history
+	// The owner's snapshots share these with the device. Any other has no owner and has heard no target, so it never lists.
+	owner   *ownership
+	history *history
 }
 
 // Open returns a device that this node owns. Its calls fail with scsi.ErrGone once another claim has been applied.
 // The caller must cancel the contexts of all calls before it claims the device again.
 func (c *Client) Open(d *control.Device) *Disk {
-	return &Disk{client: c, by: &ownership{client: c, id: d.ID, owner: d.Owner}, chunkSize: int64(d.ChunkSize),
+	owner := &ownership{client: c, id: d.ID, owner: d.Owner}
+	return &Disk{client: c, by: owner, owner: owner, history: new(history), chunkSize: int64(d.ChunkSize),
 		info: scsi.Info{Size: d.Size, ChunkSize: d.ChunkSize, Serial: d.Serial}}
 }
 
 // OpenSnapshot returns a snapshot, which any node may read.
 func (c *Client) OpenSnapshot(d *control.Device, s *control.DeviceSnapshot) *Disk {
-	return &Disk{client: c, by: fixed{d}, base: request{Frozen: true, Layer: s.Layer}, chunkSize: int64(d.ChunkSize),
+	return &Disk{client: c, by: fixed{d}, history: new(history), base: request{Frozen: true, Layer: s.Layer}, chunkSize: int64(d.ChunkSize),
 		info: scsi.Info{Size: s.Size, ChunkSize: d.ChunkSize, Serial: d.Serial + "-" + strconv.FormatUint(s.Layer, 10), ReadOnly: true}}
+}
+
+// OpenSnapshot returns a snapshot of the device that k has opened. Its allocation status uses what the owner knows.
+func (k *Disk) OpenSnapshot(d *control.Device, s *control.DeviceSnapshot) *Disk {
+	snapshot := k.client.OpenSnapshot(d, s)
+	snapshot.owner = k.owner
+	snapshot.history = k.history
+	return snapshot
 }
 
 // Info implements scsi.Device.
@@ -82,6 +93,9 @@ func (k *Disk) write(ctx context.Context, ops []op) error {
 }
 
 func (k *Disk) send(ctx context.Context, r request) error {
+	if len(r.Ops) == 0 {
+		return nil
+	}
 	err := k.client.run(ctx, k.by, r)
 	switch {
 	case ais.NounOf(err) == ais.NounLost:
@@ -124,16 +138,20 @@ func (k *Disk) Discard(ctx context.Context, offset, length int64) error {
 	if err != nil {
 		return err
 	}
+	var ops []op
+	for s := k.scan(offset, length); !s.done(); {
+		ops = append(ops, s.next(ctx, true)...)
+	}
 	state := k.client.State
 	isCertain := k.history.certain(state.Map(), func(chunk uint32) ais.Slot { return state.Slot(d.ID, keyOf(chunk)) })
 	batches := map[bool][]op{}
-	for _, o := range k.split(offset, length) {
+	for _, o := range ops {
 		certain := isCertain(o.Chunk)
 		batches[certain] = append(batches[certain], o)
 	}
-	for certain, ops := range batches {
+	for _, certain := range []bool{true, false} {
 		r := k.base
-		r.Verb, r.Ops, r.Certain = verbDiscard, ops, certain
+		r.Verb, r.Ops, r.Certain = verbDiscard, batches[certain], certain
 		if err := k.send(ctx, r); err != nil {
 			return err
 		}
@@ -142,18 +160,20 @@ func (k *Disk) Discard(ctx context.Context, offset, length int64) error {
 }
 
 // Extent implements scsi.Device. It probes growing batches of chunks, so a short extent is cheap. QEMU asks before
-// large reads, so an allocated extent ends early.
+// large reads, so an allocated extent ends early. Only a hole that outlasts the first batch is worth a listing.
 func (k *Disk) Extent(ctx context.Context, offset, length int64) (n int64, allocated bool, err error) {
-	for batch := readRun * k.chunkSize; n < length && (!allocated || n < allocatedMax); batch *= 4 {
-		ops := k.split(offset+n, min(batch, length-n))
+	for s := k.scan(offset, length); !s.done() && (!allocated || n < allocatedMax); n = s.offset - offset {
+		ops := s.next(ctx, n > 0 && !allocated)
 		if err := k.run(ctx, verbProbe, ops); err != nil {
 			return 0, false, err
 		}
+		if n == 0 {
+			allocated = ops[0].allocated
+		}
 		for i := range ops {
-			if n > 0 && ops[i].allocated != allocated {
-				return n, allocated, nil
+			if ops[i].allocated != allocated {
+				return int64(ops[i].Chunk)*k.chunkSize - offset, allocated, nil
 			}
-			n, allocated = n+int64(ops[i].Length), ops[i].allocated
 		}
 	}
 	return n, allocated, nil

@@ -62,13 +62,14 @@ func TestDiskMatchesModel(t *testing.T) {
 	}
 }
 
-func (r *rig) trimAll() {
-	var keys []string
+func allKeys() (keys []string) {
 	for i := range uint32(testChunks) {
 		keys = append(keys, keyOf(i))
 	}
-	r.must(r.clients[3].Trim(r.t.Context(), r.device(r.id), keys))
+	return keys
 }
+
+func (r *rig) trimAll() { r.must(r.clients[3].Trim(r.t.Context(), r.device(r.id), allKeys())) }
 
 func (r *rig) wantContent(what string, k *Disk, want []byte) {
 	r.t.Helper()
@@ -87,7 +88,7 @@ func (r *rig) wantContent(what string, k *Disk, want []byte) {
 }
 
 func TestExtentFindsRuns(t *testing.T) {
-	inBubble(t, func(r *rig) {
+	onBothPaths(t, func(r *rig) {
 		k := r.open()
 		r.write(k, 20*testChunk, 1, 2*testChunk)
 		for _, c := range []struct {
@@ -95,7 +96,7 @@ func TestExtentFindsRuns(t *testing.T) {
 			allocated bool
 		}{{scsi.BlockSize, 20*testChunk - scsi.BlockSize, false}, {20 * testChunk, 2 * testChunk, true}, {22 * testChunk, 2 * testChunk, false}} {
 			if n, allocated, err := k.Extent(r.t.Context(), c.offset, testChunks*testChunk-c.offset); n != c.n || allocated != c.allocated || err != nil {
-				t.Errorf("got %d, %v, %v, want %+v", n, allocated, err, c)
+				r.t.Errorf("got %d, %v, %v, want %+v", n, allocated, err, c)
 			}
 		}
 	})

@@ -1,5 +1,7 @@
 // Package chunk stores the contents of block devices as objects.
 //
+//	  Disk: leave out the chunks of a discard that a listing proves absent
+//	   │
 //	Client: split a range into chunks, one batch for each home, retry, renew the token
 //	   │
 //	 Home: for each chunk, lock its key, check the token, read or change its layers

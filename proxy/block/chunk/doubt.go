@@ -57,6 +57,16 @@ func (d *doubts) all() []class {
 	return slices.Collect(maps.Keys(d.counts))
 }
 
+// within returns the chunks of a range that are in doubt, in no order.
+func (d *doubts) within(first, last uint32) (chunks []uint32) {
+	for _, c := range d.all() {
+		for chunk := int64(first) + int64(c-class(first)); chunk <= int64(last); chunk += classes {
+			chunks = append(chunks, uint32(chunk))
+		}
+	}
+	return chunks
+}
+
 // doubtsOf returns what this incarnation of a home knows about a device.
 func (h *Home) doubtsOf(device uint64) *doubts {
 	d, known := h.doubts.Load(device)
@@ -110,6 +120,16 @@ type history struct {
 	heard  sync.Map // ais.NodeID: the targets whose part in earlier ownerships is in doubts
 }
 
+func (h *history) hasHeard(id ais.NodeID) bool {
+	_, ok := h.heard.Load(id)
+	return ok
+}
+
+// heardAll reports whether every target of a map has been surveyed.
+func (h *history) heardAll(m *cmap.Map) bool {
+	return !slices.ContainsFunc(m.Targets(), func(n *cmap.Node) bool { return !h.hasHeard(n.ID) })
+}
+
 // Survey asks each target for the interrupted writes of earlier owners, until ctx ends. before is a map version that is
 // older than the device, or 0.
 func (k *Disk) Survey(ctx context.Context, before ais.MapVersion) {
@@ -120,14 +140,18 @@ func (k *Disk) Survey(ctx context.Context, before ais.MapVersion) {
 			return
 		}
 		m := state.Map()
-		for _, n := range m.Targets() {
-			if _, heard := k.history.heard.Load(n.ID); !heard && (n.State != cmap.Alive && n.Since <= before || k.ask(ctx, d, n.ID)) {
-				k.history.heard.Store(n.ID, true)
-			}
-		}
+		k.surveyOnce(ctx, d, m, before)
 		wait, cancel := context.WithTimeout(ctx, pause)
 		_ = state.Await(wait, func(v *control.View) bool { return v.Map().Version() != m.Version() }) // or the pause is over
 		cancel()
+	}
+}
+
+func (k *Disk) surveyOnce(ctx context.Context, d *control.Device, m *cmap.Map, before ais.MapVersion) {
+	for _, n := range m.Targets() {
+		if !k.history.hasHeard(n.ID) && (n.State != cmap.Alive && n.Since <= before || k.ask(ctx, d, n.ID)) {
+			k.history.heard.Store(n.ID, true)
+		}
 	}
 }
 
@@ -150,14 +174,10 @@ func (k *Disk) ask(ctx context.Context, d *control.Device, id ais.NodeID) bool {
 
 // certain returns a test of whether no node can hold an interrupted write of a chunk.
 func (h *history) certain(m *cmap.Map, slotOf func(chunk uint32) ais.Slot) func(chunk uint32) bool {
-	heard := func(id ais.NodeID) bool {
-		_, ok := h.heard.Load(id)
-		return ok
-	}
 	// A trimmed placement history does not tell which nodes were homes.
-	unknown := m.Everyone() != nil || m.Cut() != m.Settled() && slices.ContainsFunc(m.Targets(), func(n *cmap.Node) bool { return !heard(n.ID) })
+	unknown := m.Everyone() != nil || m.Cut() != m.Settled() && !h.heardAll(m)
 	return func(chunk uint32) bool {
-		silentHome := func(g cmap.Group) bool { return len(g.Nodes) > 0 && !heard(g.Nodes[0]) }
+		silentHome := func(g cmap.Group) bool { return len(g.Nodes) > 0 && !h.hasHeard(g.Nodes[0]) }
 		return !unknown && !slices.ContainsFunc(m.Groups(slotOf(chunk), 1), silentHome) && !h.doubts.has(chunk)
 	}
 }

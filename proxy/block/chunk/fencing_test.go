@@ -16,6 +16,17 @@ func inBubble(t *testing.T, test func(*rig)) {
 	synctest.Test(t, func(t *testing.T) { test(newRig(t)) })
 }
 
+// onBothPaths runs a test with owners that visit every chunk of a range, and with owners that list it where they may.
+func onBothPaths(t *testing.T, test func(*rig)) {
+	t.Run("visiting", func(t *testing.T) { inBubble(t, test) })
+	t.Run("listing", func(t *testing.T) {
+		inBubble(t, func(r *rig) {
+			r.listAlways()
+			test(r)
+		})
+	})
+}
+
 // writeInBackground starts a write of one block and lets it come to rest.
 func (r *rig) writeInBackground(k *Disk, offset int64, value byte) <-chan error {
 	done := make(chan error, 1)
@@ -30,7 +41,7 @@ func (r *rig) writeInBackground(k *Disk, offset int64, value byte) <-chan error 
 
 // The old owner's write has reached the home and stalls before the lock, so a check on arrival would have let it in.
 func TestPausedOwnerChangesNothing(t *testing.T) {
-	inBubble(t, func(r *rig) {
+	onBothPaths(t, func(r *rig) {
 		offset, resume := r.offsetAt(r.id, 3), make(chan struct{})
 		r.locked(func() { r.beforeKey = func() { <-resume } })
 		old := r.writeInBackground(r.open(), offset, 1)
@@ -42,15 +53,44 @@ func TestPausedOwnerChangesNothing(t *testing.T) {
 		r.want(next, offset, 2, scsi.BlockSize)
 		r.Nodes[0].Lag(false)
 		if err := <-old; !errors.Is(err, scsi.ErrGone) {
-			t.Errorf("the old owner's write: got %v, want ErrGone", err)
+			r.t.Errorf("the old owner's write: got %v, want ErrGone", err)
 		}
 		r.want(next, offset, 2, scsi.BlockSize)
 	})
 }
 
+// The new owner may not even visit the chunk, so the survey must be the fence.
+func TestPausedOwnerDoesNotUndoADiscard(t *testing.T) {
+	onBothPaths(t, func(r *rig) {
+		offset, resume := r.offsetAt(r.id, 3), make(chan struct{})
+		r.locked(func() { r.beforeKey = func() { <-resume } })
+		old := r.writeInBackground(r.open(), offset, 1)
+		r.claim(1)
+		next := r.open()
+		r.must(next.Discard(r.t.Context(), 0, testChunks*testChunk))
+		close(resume)
+		if err := <-old; !errors.Is(err, scsi.ErrGone) {
+			r.t.Errorf("the old owner's write: got %v, want ErrGone", err)
+		}
+		r.want(next, 0, 0, testChunks*testChunk)
+	})
+}
+
+func TestFormerOwnerAcknowledgesNoDiscard(t *testing.T) {
+	onBothPaths(t, func(r *rig) {
+		old := r.open()
+		r.Nodes[0].Lag(true)
+		r.failOver()
+		time.AfterFunc(time.Second, func() { r.Nodes[0].Lag(false) })
+		if err := old.Discard(r.t.Context(), 0, testChunks*testChunk); !errors.Is(err, scsi.ErrGone) {
+			r.t.Errorf("got %v, want ErrGone", err)
+		}
+	})
+}
+
 // A write of an earlier period of ownership must not be repeated with the token of a later one.
 func TestWriteDoesNotOutliveItsClaim(t *testing.T) {
-	inBubble(t, func(r *rig) {
+	onBothPaths(t, func(r *rig) {
 		offset, resume := r.offsetAt(r.id, 3), make(chan struct{})
 		r.locked(func() { r.beforeKey = func() { <-resume } })
 		old := r.writeInBackground(r.open(), offset, 1)
@@ -58,7 +98,7 @@ func TestWriteDoesNotOutliveItsClaim(t *testing.T) {
 		r.write(r.open(), offset, 2, scsi.BlockSize)
 		close(resume)
 		if err := <-old; !errors.Is(err, scsi.ErrGone) {
-			t.Errorf("got %v, want ErrGone", err)
+			r.t.Errorf("got %v, want ErrGone", err)
 		}
 		r.want(r.open(), offset, 2, scsi.BlockSize)
 	})
@@ -66,13 +106,13 @@ func TestWriteDoesNotOutliveItsClaim(t *testing.T) {
 
 // A home that answered the new owner without knowing its token would still admit the old one afterwards.
 func TestLaggingHomeDoesNotServeANewToken(t *testing.T) {
-	inBubble(t, func(r *rig) {
+	onBothPaths(t, func(r *rig) {
 		offset := r.offsetAt(r.id, 3)
 		r.Nodes[2].Lag(true)
 		done := r.writeInBackground(r.failOver(), offset, 2)
 		<-time.After(time.Minute)
 		if len(done) > 0 {
-			t.Fatalf("the write ended with %v before its home knew the token", <-done)
+			r.t.Fatalf("the write ended with %v before its home knew the token", <-done)
 		}
 		r.Nodes[2].Lag(false)
 		r.must(<-done)
@@ -85,7 +125,7 @@ func TestDelayedDuplicateDoesNotUndoALaterWrite(t *testing.T) {
 		"discard": func(r *rig, k *Disk, offset int64) { r.must(k.Discard(r.t.Context(), offset, testChunk)) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			inBubble(t, func(r *rig) {
+			onBothPaths(t, func(r *rig) {
 				k, offset, deliver := r.open(), r.offsetAt(r.id, 3), r.delayNext()
 				first(r, k, offset)
 				r.write(k, offset, 2, testChunk)
@@ -97,30 +137,30 @@ func TestDelayedDuplicateDoesNotUndoALaterWrite(t *testing.T) {
 }
 
 func TestRepeatedReadKeepsTheToken(t *testing.T) {
-	inBubble(t, func(r *rig) {
+	onBothPaths(t, func(r *rig) {
 		k, token := r.open(), r.device(r.id).Token
 		r.write(k, 0, 1, testChunks*testChunk)
 		r.delayNext()
 		r.want(k, 0, 1, testChunks*testChunk)
 		if got := r.device(r.id).Token; got != token {
-			t.Errorf("token: got %d, want %d", got, token)
+			r.t.Errorf("token: got %d, want %d", got, token)
 		}
 	})
 }
 
 func TestHomeWithoutALeaseAnswersNothing(t *testing.T) {
-	inBubble(t, func(r *rig) {
+	onBothPaths(t, func(r *rig) {
 		r.Nodes[2].Expire()
 		ctx, cancel := context.WithTimeout(r.t.Context(), time.Minute)
 		defer cancel()
 		if err := r.open().Read(ctx, r.offsetAt(r.id, 3), make([]byte, scsi.BlockSize)); err == nil {
-			t.Error("a home without a lease answered a read")
+			r.t.Error("a home without a lease answered a read")
 		}
 	})
 }
 
 func TestLateWriteDoesNotChangeASnapshot(t *testing.T) {
-	inBubble(t, func(r *rig) {
+	onBothPaths(t, func(r *rig) {
 		offset, resume := r.offsetAt(r.id, 3), make(chan struct{})
 		r.locked(func() { r.beforeKey = func() { <-resume } })
 		k := r.open()
@@ -137,20 +177,20 @@ func TestLateWriteDoesNotChangeASnapshot(t *testing.T) {
 }
 
 func TestFormerRunnerDoesNotChangeAFinishedClone(t *testing.T) {
-	inBubble(t, func(r *rig) {
+	onBothPaths(t, func(r *rig) {
 		r.write(r.open(), 0, 1, testChunks*testChunk)
 		r.Apply(control.SnapshotCreate{ID: r.id, Name: "s"})
 		r.id = r.create("clone", &control.CloneSource{Device: r.id})
 		cloning := r.device(r.id)
 		if n, err := r.clients[2].Copy(r.t.Context(), cloning, 0, cloning.Size); n != testChunks || err != nil {
-			t.Fatalf("copy: got %d chunks, %v", n, err)
+			r.t.Fatalf("copy: got %d chunks, %v", n, err)
 		}
 		r.Apply(control.DeviceStep{ID: r.id, Step: control.StepCloned})
 		r.claim(1)
 		r.want(r.open(), 0, 1, testChunks*testChunk)
 		r.write(r.open(), 0, 2, testChunk)
 		if _, err := r.clients[3].Copy(r.t.Context(), cloning, 0, cloning.Size); !ais.IsKind(err, ais.Precondition) {
-			t.Errorf("a late copy: got %v, want kind Precondition", err)
+			r.t.Errorf("a late copy: got %v, want kind Precondition", err)
 		}
 		r.want(r.open(), 0, 2, testChunk)
 	})
@@ -158,13 +198,13 @@ func TestFormerRunnerDoesNotChangeAFinishedClone(t *testing.T) {
 
 func TestDamageIsNeverZeros(t *testing.T) {
 	for home := ais.NodeID(1); home <= 2; home++ { // on the owner and elsewhere
-		inBubble(t, func(r *rig) {
+		onBothPaths(t, func(r *rig) {
 			k, offset, ctx, p := r.open(), r.offsetAt(r.id, home), r.t.Context(), make([]byte, scsi.BlockSize)
 			r.write(k, offset, 1, testChunk)
 			r.key(r.id, keyOf(uint32(offset/testChunk))).damaged = true
 			for what, err := range map[string]error{"read": k.Read(ctx, offset, p), "partial write": k.Write(ctx, offset, p), "partial discard": k.Discard(ctx, offset, scsi.BlockSize)} {
 				if !ais.IsKind(err, ais.Corrupt) {
-					t.Errorf("%s: got %v, want kind Corrupt", what, err)
+					r.t.Errorf("%s: got %v, want kind Corrupt", what, err)
 				}
 			}
 			r.write(k, offset, 2, testChunk)
@@ -174,11 +214,14 @@ func TestDamageIsNeverZeros(t *testing.T) {
 }
 
 func TestOfflineDeviceFailsUntilTheLossIsAccepted(t *testing.T) {
-	inBubble(t, func(r *rig) {
+	onBothPaths(t, func(r *rig) {
 		k := r.open()
 		r.Apply(control.DeviceStep{ID: r.id, Step: control.StepOffline, Reason: "lost"})
 		if err := k.Read(r.t.Context(), 0, make([]byte, testChunk)); !ais.IsKind(err, ais.Corrupt) {
-			t.Errorf("got %v, want kind Corrupt", err)
+			r.t.Errorf("got %v, want kind Corrupt", err)
+		}
+		if err := k.Discard(r.t.Context(), 0, testChunk); !ais.IsKind(err, ais.Corrupt) {
+			r.t.Errorf("discard: got %v, want kind Corrupt", err)
 		}
 		r.Apply(control.DeviceStep{ID: r.id, Step: control.StepOnline})
 		r.want(k, 0, 0, testChunk)
@@ -186,7 +229,7 @@ func TestOfflineDeviceFailsUntilTheLossIsAccepted(t *testing.T) {
 }
 
 func TestFullDiskRefusesWritesAndAcceptsDiscards(t *testing.T) {
-	inBubble(t, func(r *rig) {
+	onBothPaths(t, func(r *rig) {
 		k, offset := r.open(), r.offsetAt(r.id, 2)
 		r.write(k, offset, 1, testChunk)
 		r.Apply(control.SnapshotCreate{ID: r.id, Name: "s"})
@@ -194,7 +237,7 @@ func TestFullDiskRefusesWritesAndAcceptsDiscards(t *testing.T) {
 		r.Apply(control.SnapshotDelete{ID: r.id, Name: "s"})
 		r.key(r.id, keyOf(uint32(offset/testChunk))).full = true
 		if err := k.Write(r.t.Context(), offset, make([]byte, testChunk)); !ais.IsKind(err, ais.Exhausted) {
-			t.Errorf("got %v, want kind Exhausted", err)
+			r.t.Errorf("got %v, want kind Exhausted", err)
 		}
 		r.must(k.Discard(r.t.Context(), offset, testChunk))
 		r.want(k, offset, 0, testChunk)

@@ -2,6 +2,7 @@ package chunk
 
 import (
 	"context"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -161,7 +162,11 @@ func (h *Home) bucket(ctx context.Context, r *request) (*ais.Bucket, error) {
 			return nil, ais.Errorf(ais.Unavailable, "node %s has not applied control index %d: %w", h.state.Self(), index, err)
 		}
 	}
-	b, ok := h.state.BucketByID(ais.BucketID(r.Device))
+	return bucketOf(h.state, ais.BucketID(r.Device))
+}
+
+func bucketOf(state *nodestate.State, device ais.BucketID) (*ais.Bucket, error) {
+	b, ok := state.BucketByID(device)
 	if !ok || !control.IsDeviceBucket(b.Name) {
 		return nil, ais.NounErrorf(ais.NotFound, control.NounDevice, "the device no longer exists")
 	}
@@ -275,4 +280,13 @@ func keyOf(chunk uint32) string {
 		key[i] = digits[chunk>>(28-4*i)&15]
 	}
 	return string(key[:])
+}
+
+// chunkOf is the inverse of keyOf.
+func chunkOf(key string) (uint32, error) {
+	chunk, err := strconv.ParseUint(key, 16, 32)
+	if err != nil {
+		return 0, ais.Errorf(ais.Invalid, "the object %.100q is not a chunk", key)
+	}
+	return uint32(chunk), nil
 }

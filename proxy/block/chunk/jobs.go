@@ -2,9 +2,9 @@ package chunk
 
 import (
 	"context"
+	"fmt"
 	"iter"
 	"slices"
-	"strconv"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
@@ -72,7 +72,7 @@ func (c *Client) Unlisted(ctx context.Context, clone *control.Device) (iter.Seq[
 	if err != nil {
 		return nil, err
 	}
-	source := &Disk{client: c}
+	source := &Disk{client: c, history: new(history)}
 	flow.All(flow.Unlimited, c.State.Map().Targets(), func(_ int, n *cmap.Node) {
 		if !n.Still() {
 			source.ask(ctx, from, n.ID) // what a silent target has begun is not acknowledged, or is listed
@@ -107,11 +107,11 @@ func (c cloning) current(context.Context) (*control.Device, error) {
 func (c *Client) Trim(ctx context.Context, d *control.Device, keys []string) error {
 	ops := make([]op, len(keys))
 	for i, key := range keys {
-		chunk, err := strconv.ParseUint(key, 16, 32)
+		chunk, err := chunkOf(key)
 		if err != nil {
-			return ais.Errorf(ais.Invalid, "device %q has an object %.100q that is not a chunk", d.Name, key)
+			return fmt.Errorf("device %q: %w", d.Name, err)
 		}
-		ops[i].Chunk = uint32(chunk)
+		ops[i].Chunk = chunk
 	}
 	if len(ops) == 0 {
 		return nil

@@ -5,8 +5,10 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
@@ -28,6 +30,7 @@ type rig struct {
 	t       *testing.T
 	id      ais.BucketID
 	clients map[ais.NodeID]*Client
+	listing bool // see listAlways
 
 	mu        sync.Mutex
 	keys      map[storedKey]*memoryKey
@@ -36,7 +39,13 @@ type rig struct {
 	silent    ais.NodeID                 // answers no survey
 	beforeKey func()                     // is called before a key is locked
 	intercept func(deliver func()) error // if it returns an error, a request with chunks gets no answer
+	// afterList is called once, when the next page has been read. The listing fails with its error.
+	afterList func() error
+	cost      cost
 }
+
+// cost counts the work of the targets.
+type cost struct{ locks, pages, listedKeys int }
 
 type storedKey struct {
 	bucket ais.BucketID
@@ -50,7 +59,8 @@ func newRig(t *testing.T) *rig {
 	for _, n := range r.Nodes {
 		home := NewHome(n.State, r.hold, func(ais.MapVersion) bool { return true })
 		running.Go(func() { _ = home.Run(t.Context()) })
-		r.clients[n.Peer.Node] = &Client{State: n.State, Network: r, Home: home, Report: func(ais.NodeID) {}}
+		r.clients[n.Peer.Node] = &Client{State: n.State, Network: r, Home: home, Report: func(ais.NodeID) {},
+			Listing: Listing{List: r.list, CatchUp: func() error { n.Lag(false); return nil }, Above: testChunks}}
 		r.Apply(control.BlockAnnounce{Endpoint: control.BlockEndpoint{Node: n.Peer.Node, Epoch: 1, Access: "host:1"}})
 	}
 	r.id = r.create("disk", nil)
@@ -89,7 +99,55 @@ func (r *rig) failOver() *Disk {
 
 func (r *rig) open() *Disk {
 	d := r.device(r.id)
-	return r.clients[d.Owner.Node].Open(d)
+	k := r.clients[d.Owner.Node].Open(d)
+	if r.listing {
+		r.survey(k)
+	}
+	return k
+}
+
+// listAlways makes owners survey the targets when they open the device, and list even the shortest range.
+func (r *rig) listAlways() {
+	r.listing = true
+	for _, c := range r.clients {
+		c.Listing.Above = 0
+	}
+}
+
+// survey lets an owner ask each target once.
+func (r *rig) survey(k *Disk) {
+	synctest.Wait()
+	k.surveyOnce(r.t.Context(), r.device(r.id), k.client.State.Map(), 0)
+}
+
+// list returns the keys that have a layer. Like a target, it does not show unfinished changes.
+func (r *rig) list(_ context.Context, q *ais.ListRequest) (*ais.ListPage, error) {
+	var keys map[storedKey]*memoryKey
+	r.locked(func() { keys = maps.Clone(r.keys) })
+	var names []string
+	for at, k := range keys {
+		if at.bucket == q.Bucket.ID && at.name > q.After && strings.HasPrefix(at.name, q.Prefix) && k.exists() {
+			names = append(names, at.name)
+		}
+	}
+	slices.Sort(names)
+	page := &ais.ListPage{Truncated: len(names) > q.Limit}
+	for _, name := range names[:min(len(names), q.Limit)] {
+		page.Entries = append(page.Entries, ais.ListEntry{Name: name})
+	}
+	if page.Truncated {
+		page.Next = names[q.Limit-1]
+	}
+	var after func() error
+	r.locked(func() {
+		r.cost.pages++
+		r.cost.listedKeys += len(page.Entries)
+		after, r.afterList = r.afterList, nil
+	})
+	if after != nil {
+		return page, after()
+	}
+	return page, nil
 }
 
 // offsetAt returns the offset of a chunk of a device whose home is a node.
@@ -115,6 +173,27 @@ func (r *rig) want(k *Disk, offset int64, value byte, length int) {
 	if i := slices.IndexFunc(got, func(b byte) bool { return b != value }); i >= 0 {
 		r.t.Fatalf("byte %d: got %d, want %d", offset+int64(i), got[i], value)
 	}
+	if r.listing && value != 0 && bytes.Contains(r.holes(k)[offset:][:length], []byte{1}) {
+		r.t.Fatalf("the %d bytes at %d are not reported as allocated", length, offset)
+	}
+}
+
+// holes returns a 1 for each byte that the allocation status reports as unallocated.
+func (r *rig) holes(k *Disk) (holes []byte) {
+	r.t.Helper()
+	for size := k.Info().Size; int64(len(holes)) < size; {
+		offset := int64(len(holes))
+		n, allocated, err := k.Extent(r.t.Context(), offset, size-offset)
+		if err != nil || n <= 0 || n > size-offset {
+			r.t.Fatalf("extent at %d: got %d bytes, %v", offset, n, err)
+		}
+		mark := byte(1)
+		if allocated {
+			mark = 0
+		}
+		holes = append(holes, bytes.Repeat([]byte{mark}, int(n))...)
+	}
+	return holes
 }
 
 func (r *rig) locked(do func()) {
@@ -177,13 +256,17 @@ func (r *rig) key(bucket ais.BucketID, name string) (k *memoryKey) {
 
 func (r *rig) hold(_ context.Context, b *ais.Bucket, name string, use func(Key) error) error {
 	var before func()
-	r.locked(func() { before, r.beforeKey = r.beforeKey, nil })
+	r.locked(func() {
+		r.cost.locks++
+		before, r.beforeKey = r.beforeKey, nil
+	})
 	if before != nil {
 		before()
 	}
 	k := r.key(b.ID, name)
 	k.mu.Lock()
 	defer k.mu.Unlock()
+	k.finish()
 	k.changed = false
 	return use(k)
 }
@@ -199,6 +282,21 @@ type memoryKey struct {
 	full    bool
 	// interrupted makes writes fail, as if they had reached only a node that is now away.
 	interrupted bool
+	// unfinished is a change whose outcome was unknown. It takes effect before the key is locked again.
+	unfinished func()
+}
+
+func (k *memoryKey) finish() {
+	if k.unfinished != nil {
+		k.unfinished()
+		k.unfinished = nil
+	}
+}
+
+func (k *memoryKey) exists() bool {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return len(k.layers) > 0
 }
 
 func (k *memoryKey) Settled() (settled bool) {

@@ -16,7 +16,7 @@ func (r *rig) rollBack(base uint64) *Disk {
 }
 
 func TestWriteDoesNotOutliveARollback(t *testing.T) {
-	inBubble(t, func(r *rig) {
+	onBothPaths(t, func(r *rig) {
 		offset, resume := r.offsetAt(r.id, 3), make(chan struct{})
 		r.write(r.open(), offset, 1, testChunk)
 		r.Apply(control.SnapshotCreate{ID: r.id, Name: "s"})
@@ -25,7 +25,7 @@ func TestWriteDoesNotOutliveARollback(t *testing.T) {
 		r.Apply(control.DeviceRollback{ID: r.id, Token: r.device(r.id).Token})
 		close(resume)
 		if err := <-done; !errors.Is(err, scsi.ErrGone) {
-			t.Errorf("got %v, want ErrGone", err)
+			r.t.Errorf("got %v, want ErrGone", err)
 		}
 		r.claim(1)
 		r.trimAll()
