@@ -7,6 +7,8 @@ func blockTable() []mutation {
 	}
 	const fallback = "TestDiscardVisitsEveryChunkUnlessTheListingIsCertain"
 	return []mutation{
+		rule("a discard deletes the oldest layer first", "TestPowerLossesMatchModel",
+			"layers.go", "k.Delete(ctx, oldest)", "k.Delete(ctx, layers[0].Number)"),
 		rule("a listing needs a survey of every target", "TestListingMissesNoInterruptedWrite",
 			"scan.go", " || !k.history.heardAll(m)", ""),
 		rule("a listing needs a settled map", fallback,
