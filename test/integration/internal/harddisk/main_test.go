@@ -46,6 +46,7 @@ func BenchmarkHDD(b *testing.B) {
 	b.Run("download", benchmarkDownload)
 	b.Run("put", benchmarkLargePut)
 	b.Run("part", benchmarkPart)
+	b.Run("code", benchmarkCoding)
 	b.Run("small", benchmarkSmall)
 	b.Run("index", benchmarkLargeIndex)
 	b.Run("start", benchmarkStart)

@@ -89,6 +89,18 @@ func benchmarkPart(b *testing.B) {
 	}
 }
 
+// benchmarkCoding measures the ec job alone.
+func benchmarkCoding(b *testing.B) {
+	c := startCluster(b, 3, 2, coded)
+	r := row{name: "code 1 MiB, " + coded, unit: "object"}
+	for round := range *rounds {
+		stored := objects{bucket, fmt.Sprint("stored", round), 150, mib}
+		c.fill(b, stored)
+		spent := c.measure(b, stored.count, func() { c.ais(b, "start", "ec", bucket, "--progress") })
+		r.add(b, spent, byteRate(mib)(spent))
+	}
+}
+
 func benchmarkSmall(b *testing.B) {
 	p := onOneDisk(b)
 	stored := objects{bucket, "stored", 600, 100 * kib}
