@@ -222,7 +222,7 @@ bench.timings = .ci/tools && AIS_FULL=1 go test -p 1 -timeout 3h -run '^$$' -ben
 	$$(grep -rl --include='*_test.go' '^func BenchmarkTiming' . | xargs dirname | sort -u)
 
 .PHONY: compare
-compare: build ## measure ais beside MinIO, Garage and SeaweedFS (about an hour); writes bin/compare.md and .svg
+compare: build ## measure ais beside MinIO, Garage and SeaweedFS (about 100 minutes); writes bin/compare.md and .svg
 	@.ci/peers
 	go build -o bin/_tools/peers/bin/bare ./cli/bench/compare/bare
 	.ci/isolated $(binary) bench compare --minio-host 192.0.2.1 --chart bin/compare.svg $(COMPARE) | tee bin/compare.md

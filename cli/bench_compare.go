@@ -25,6 +25,8 @@ A system is ais (copies=2), aisdefault (copies=3), aisec (ec=2+1), minio (one pr
 followed by its number of nodes. aisectls and miniodtls use HTTPS. aisplain and aisecplain
 have cluster.encrypt_data=false.
 bare and barec are a server that does only the unavoidable work, with two copies and with one.
+With nodes and disks, as in ais1x4 or ais4x1, a system survives the loss of two disks: ais (the default policy),
+aiscopies (copies=3), minio (parity 2), and aistls and miniotls, which use HTTPS.
 The data needs up to 30 GB in --dir and is removed afterwards. 'make compare' installs the other servers.`,
 		Example: `  ais bench compare --systems ais1,ais3 --rows get-4KiB,put-4KiB --rounds 1`,
 		Args:    cobra.NoArgs,

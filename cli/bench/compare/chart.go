@@ -1,10 +1,9 @@
 package compare
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-
-	"github.com/ais/ais/internal/plural"
 )
 
 // The chart has no background, and its colors have enough contrast on white and on black. A color scheme query would
@@ -23,19 +22,19 @@ const (
 	lineHeight = 18
 )
 
-// SVG returns a bar chart of the operations per second, with one panel for each node count. The bars of an operation
+// SVG returns a bar chart of the operations per second, with one panel for each shape. The bars of an operation
 // are scaled to the fastest system in their panel.
 func (r *Result) SVG() []byte {
-	var counts []int
+	var shapes []shape
 	shown := slices.DeleteFunc(slices.Clone(r.systems), system.isFloor)
 	for _, s := range shown {
-		counts = append(counts, s.nodes)
+		shapes = append(shapes, s.shape)
 	}
-	slices.Sort(counts)
+	slices.SortFunc(shapes, func(a, b shape) int { return cmp.Or(a.disks-b.disks, a.nodes-b.nodes) })
 	var panels [][]system
 	lines := 0 // of one operation
-	for _, nodes := range slices.Compact(counts) {
-		panel := slices.DeleteFunc(slices.Clone(shown), func(s system) bool { return s.nodes != nodes })
+	for _, on := range slices.Compact(shapes) {
+		panel := slices.DeleteFunc(slices.Clone(shown), func(s system) bool { return s.shape != on })
 		panels, lines = append(panels, panel), max(lines, len(panel)+1)
 	}
 	top, rowHeight := 2*lineHeight, lines*lineHeight+lineHeight/2
@@ -44,7 +43,7 @@ func (r *Result) SVG() []byte {
 	out = append(out, "<title>Operations per second of ais and other S3 servers; longer is better</title>\n"...)
 	for i, panel := range panels {
 		left := i * panelWidth
-		out = fmt.Appendf(out, `<text x="%d" y="%d" font-size="15" font-weight="bold">%s: operations per second</text>`+"\n", left, lineHeight, plural.Of(panel[0].nodes, "node"))
+		out = fmt.Appendf(out, `<text x="%d" y="%d" font-size="15" font-weight="bold">%s: operations per second</text>`+"\n", left, lineHeight, panel[0].describe())
 		for j, of := range r.rows {
 			out = r.appendBars(out, panel, of, left, top+j*rowHeight+lineHeight/2)
 		}

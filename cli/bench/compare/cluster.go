@@ -51,7 +51,7 @@ type server struct {
 // program returns the absolute path of a system's binary.
 func (o *Options) program(s system) (string, error) {
 	name := o.Program
-	if s.isMinIOCluster() {
+	if s.isMinIO() {
 		name = filepath.Join(o.Peers, "minio")
 	} else if s.isPeer() {
 		name = filepath.Join(o.Peers, s.product)
@@ -122,7 +122,7 @@ func (c *cluster) launch(ctx context.Context) error {
 	switch {
 	case c.isAIS():
 		return c.startAIS(ctx)
-	case strings.HasPrefix(c.product, "minio"):
+	case c.isMinIO():
 		return c.startMinIO(ctx)
 	case c.product == "garage":
 		return c.startGarage(ctx)

@@ -24,14 +24,14 @@ type Options struct {
 	Peers    string   // directory with minio, garage, weed and bare
 	Dir      string   // on the disk to measure
 	Port     int      // the first of Ports ports on loopback
-	Systems  []string // a product and a node count, such as ais3
+	Systems  []string // a product and its shape, such as ais3 or ais1x4
 	Rows     []string
 	Rounds   int
 	Duration time.Duration // of one row
 	Progress io.Writer
 
 	MinIOHost net.IP // on which distributed MinIO listens
-	// Certify writes a self-signed certificate and its key into dir, and returns their paths. miniodtls needs it.
+	// Certify writes a self-signed certificate and its key into dir, and returns their paths. MinIO needs it for HTTPS.
 	Certify func(dir string, host net.IP) (certificate, key string, err error)
 }
 
@@ -43,7 +43,8 @@ const nodesMax = 8
 // Default returns the options of the published comparison.
 func Default() Options {
 	o := Options{Peers: "bin/_tools/peers/bin", Dir: ".", Port: 19000, Rounds: 3, Duration: 3 * time.Second, Progress: io.Discard, MinIOHost: net.IPv4(127, 0, 0, 1),
-		Systems: []string{"ais1", "minio1", "ais3", "aisdefault3", "miniod3", "garage3", "weed3", "aisec3", "aisplain3", "aisecplain3", "aisectls3", "miniodtls3", "bare1", "bare3", "barec3"}}
+		Systems: []string{"ais1", "minio1", "ais3", "aisdefault3", "miniod3", "garage3", "weed3", "aisec3", "aisplain3", "aisecplain3", "aisectls3", "miniodtls3", "bare1", "bare3", "barec3",
+			"ais1x4", "aiscopies1x4", "minio1x4", "aistls1x4", "miniotls1x4", "ais4x1", "aiscopies4x1", "minio4x1", "aistls4x1", "miniotls4x1"}}
 	for _, r := range rows {
 		o.Rows = append(o.Rows, r.name)
 	}
@@ -93,51 +94,70 @@ func (r row) title() string {
 	return strings.ToUpper(string(r.op)) + " " + bench.Bytes(r.size)
 }
 
-// system is a product on a number of nodes.
+// system is a product on some nodes and disks.
 type system struct {
 	product string // a key of products
-	nodes   int
+	shape
 }
+
+// onNodes returns a product on nodes with one disk each.
+func onNodes(product string, nodes int) system { return system{product, shape{nodes: nodes}} }
+
+// as returns another product on the same hardware.
+func (s system) as(product string) system { return system{product, s.shape} }
 
 var products = map[string]string{"ais": "ais", "aisdefault": "ais, three copies", "aisec": "ais, erasure-coded", "minio": "MinIO", "garage": "Garage", "weed": "SeaweedFS",
 	"miniod": "MinIO cluster", "aisectls": "ais, coded, HTTPS", "miniodtls": "MinIO cluster, HTTPS",
 	"aisplain": "ais, plain", "aisecplain": "ais, coded, plain",
+	"aiscopies": "ais, three copies", "aistls": "ais, HTTPS", "miniotls": "MinIO, HTTPS",
 	"bare": "the bare server", "barec": "the bare server"}
 
-func (s system) String() string { return s.product + strconv.Itoa(s.nodes) }
+func (s system) String() string { return s.product + s.shape.String() }
 
 func (s system) isAIS() bool { return strings.HasPrefix(s.product, "ais") }
 
 // isPlain reports whether the system is ais with cluster.encrypt_data=false.
 func (s system) isPlain() bool { return strings.HasSuffix(s.product, "plain") }
 
-// copies returns how many replicas ais stores. All but aisdefault survive as much as the peers.
+// hasDefaultPolicy reports whether the system is ais with the policy auto, which is a code on these shapes.
+func (s system) hasDefaultPolicy() bool {
+	return s.survivesTwo() && (s.product == "ais" || s.product == "aistls")
+}
+
+// copies returns how many replicas ais stores without the default policy. All but aisdefault survive as much as the peers.
 func (s system) copies() int {
-	if s.product == "aisdefault" {
+	if s.product == "aisdefault" || s.product == "aiscopies" {
 		return 3
 	}
 	return 2
 }
 
-func (s system) isCoded() bool { return strings.HasPrefix(s.product, "aisec") }
+func (s system) isCoded() bool { return strings.HasPrefix(s.product, "aisec") || s.hasDefaultPolicy() }
 
-func (s system) isMinIOCluster() bool { return strings.HasPrefix(s.product, "miniod") }
+func (s system) isMinIO() bool { return strings.HasPrefix(s.product, "minio") }
+
+// isMinIOCluster reports whether the system is MinIO with a process for each node.
+func (s system) isMinIOCluster() bool {
+	return strings.HasPrefix(s.product, "miniod") || s.isMinIO() && s.survivesTwo() && s.nodes > 1
+}
 
 func (s system) usesTLS() bool { return strings.HasSuffix(s.product, "tls") }
 
 func (s system) isPeer() bool { return !s.isAIS() && !s.isFloor() }
 
 func parseSystem(name string) (system, error) {
-	product := strings.TrimRight(name, "0123456789")
-	nodes, err := strconv.Atoi(name[len(product):])
-	s := system{product, nodes}
+	product := strings.TrimRight(name, "0123456789x")
+	nodes, disks, _ := strings.Cut(name[len(product):], "x")
+	s := system{product: product}
+	s.nodes, _ = strconv.Atoi(nodes) // a malformed number does not come back from String
+	s.disks, _ = strconv.Atoi(disks)
 	switch {
-	case err != nil || products[product] == "" || nodes < 1 || nodes > nodesMax || s.String() != name:
-		return s, ais.Errorf(ais.Invalid, "system %q: want ais, aisdefault, aisplain, aisec, aisecplain, aisectls, minio, miniod, miniodtls, garage, weed, bare or barec, followed by 1 to %d nodes, such as ais3", name, nodesMax)
-	case (s.isCoded() || s.isMinIOCluster()) && nodes < 3:
+	case products[product] == "" || s.nodes < 1 || s.nodes > nodesMax || s.String() != name:
+		return s, ais.Errorf(ais.Invalid, "system %q: want ais, aisdefault, aisplain, aisec, aisecplain, aisectls, minio, miniod, miniodtls, garage, weed, bare or barec, followed by 1 to %d nodes, such as ais3; or ais, aiscopies, aistls, minio or miniotls, followed by nodes and disks, such as ais1x4", name, nodesMax)
+	case !s.survivesTwo() && (s.isCoded() || s.isMinIOCluster()) && s.nodes < 3:
 		return s, ais.Errorf(ais.Invalid, "system %s: ec=2+1 needs at least three nodes", name)
 	}
-	return s, nil
+	return s, s.checkDisks()
 }
 
 // Validate reports the first option that cannot work, with kind Invalid.

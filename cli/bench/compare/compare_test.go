@@ -57,7 +57,7 @@ func TestTables(t *testing.T) {
 func TestHTTPSIsComparedWithHTTPS(t *testing.T) {
 	r := exampleResult(t)
 	for product, rate := range map[string]float64{"miniod": 1500, "aisectls": 5000, "miniodtls": 4000} {
-		r.systems = append(r.systems, system{product, 3})
+		r.systems = append(r.systems, onNodes(product, 3))
 		r.Samples = append(r.Samples, Sample{product + "3", "get-4KiB", &bench.Report{OpsPerSecond: rate}})
 	}
 	for _, want := range []string{"| 6,000 | 1,500 | 4.00 |", "| 5,000 | 4,000 | 1.25 |", "| 12,000 | 3,000 SeaweedFS |"} {
@@ -70,7 +70,7 @@ func TestHTTPSIsComparedWithHTTPS(t *testing.T) {
 func TestPlainDataHasTablesOfItsOwn(t *testing.T) {
 	r := exampleResult(t)
 	for product, rate := range map[string]float64{"miniod": 1500, "aisplain": 15000, "aisecplain": 7500} {
-		r.systems = append(r.systems, system{product, 3})
+		r.systems = append(r.systems, onNodes(product, 3))
 		r.Samples = append(r.Samples, Sample{product + "3", "get-4KiB", &bench.Report{OpsPerSecond: rate}})
 	}
 	for _, want := range []string{"3 nodes, plain data", "| 15,000 | 3,000 SeaweedFS |", "| 7,500 | 1,500 | 5.00 |", "| 12,000 | 3,000 SeaweedFS |"} {
@@ -80,10 +80,34 @@ func TestPlainDataHasTablesOfItsOwn(t *testing.T) {
 	}
 }
 
+func TestShapesAreComparedWithTheirLike(t *testing.T) {
+	r := exampleResult(t)
+	rates := map[string]float64{"ais1x4": 9000, "minio1x4": 1500, "aiscopies1x4": 10000, "aistls1x4": 8000, "miniotls1x4": 1000,
+		"ais4x1": 6000, "minio4x1": 500}
+	for name, rate := range rates {
+		s, err := parseSystem(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.systems = append(r.systems, s)
+		r.Samples = append(r.Samples, Sample{name, "get-4KiB", &bench.Report{OpsPerSecond: rate}})
+	}
+	got := r.Markdown() + string(r.SVG())
+	for _, want := range []string{
+		"| 9,000 | 1,500 | 6.00 |", "| 9,000 | 10,000 | 0.90 |", "| 8,000 | 1,000 | 8.00 |", "| 6,000 | 500 | 12.00 |",
+		"| GET 4 KiB | 40,000 | – | – |", // minio1x4 is no peer of ais1
+		"### 1 node × 4 disks, the default policy against `copies=3`", ">4 nodes × 1 disk: operations per second<",
+	} {
+		if !strings.Contains(got, want) {
+			t.Errorf("%q is missing from\n%s", want, got)
+		}
+	}
+}
+
 func TestFloorTables(t *testing.T) {
 	r := exampleResult(t)
 	chart := r.SVG()
-	r.systems = append(r.systems, system{"bare", 1}, system{"bare", 3}, system{"barec", 3})
+	r.systems = append(r.systems, onNodes("bare", 1), onNodes("bare", 3), onNodes("barec", 3))
 	for name, cpu := range map[string]float64{"bare1": 5, "bare3": 10, "barec3": 16} {
 		r.Samples = append(r.Samples, Sample{name, "get-4KiB", &bench.Report{OpsPerSecond: 24000, ServerCPUPerOp: cpu}})
 	}
@@ -125,6 +149,11 @@ func TestInvalidOptions(t *testing.T) {
 		"unknown product": func(o *Options) { o.Systems = []string{"ceph3"} },
 		"no node count":   func(o *Options) { o.Systems = []string{"ais"} },
 		"too few to code": func(o *Options) { o.Systems = []string{"aisec2"} },
+		"too few disks":   func(o *Options) { o.Systems = []string{"ais1x3"} },
+		"no disk":         func(o *Options) { o.Systems = []string{"ais4x0"} },
+		"nodes and disks": func(o *Options) { o.Systems = []string{"minio2x2"} },
+		"needless disks":  func(o *Options) { o.Systems = []string{"garage4x1"} },
+		"unnamed disks":   func(o *Options) { o.Systems = []string{"aiscopies4"} },
 		"no system":       func(o *Options) { o.Systems = nil },
 		"unknown row":     func(o *Options) { o.Rows = []string{"get-2KiB"} },
 		"no round":        func(o *Options) { o.Rounds = 0 },
@@ -146,7 +175,7 @@ func TestPortInUseIsRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = l.Close() }()
-	if _, err := o.newCluster(system{"ais", 1}, t.TempDir()); !ais.IsKind(err, ais.Unavailable) {
+	if _, err := o.newCluster(onNodes("ais", 1), t.TempDir()); !ais.IsKind(err, ais.Unavailable) {
 		t.Errorf("got %v, want Unavailable", err)
 	}
 }

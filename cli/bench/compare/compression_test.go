@@ -40,7 +40,7 @@ func withCompressing(b *testing.B, product string, use func(*cluster)) {
 	defer func() { must(b, os.RemoveAll(dir)) }()
 	runtime.LockOSThread() // as in Options.measure
 	defer runtime.UnlockOSThread()
-	c, err := o.newCluster(system{product, 1}, dir)
+	c, err := o.newCluster(onNodes(product, 1), dir)
 	must(b, err)
 	c.compresses = true
 	if product == "minio" {

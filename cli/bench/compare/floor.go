@@ -34,14 +34,14 @@ func (c *cluster) startFloor(ctx context.Context) error {
 func (r *Result) againstFloor(s system) string {
 	var lines [][]string
 	for _, of := range r.rows {
-		floor, single := r.figures(s, of), r.figures(system{"bare", 1}, of)
+		floor, single := r.figures(s, of), r.figures(onNodes("bare", 1), of)
 		if s.nodes == 1 || floor.rate == 0 {
 			continue
 		}
-		_, peer := r.bestPeer(s.nodes, of)
-		ours := r.figures(system{"ais", s.nodes}, of)
+		_, peer := r.bestPeer(s.shape, of)
+		ours := r.figures(s.as("ais"), of)
 		lines = append(lines, []string{of.title(), number(floor.rate), ratio(floor.rate, peer.rate), ratio(ours.rate, floor.rate),
-			duration(floor.cpu), duration(single.cpu), ratio(floor.cpu, single.cpu), leastRatio(r.figures(system{"ais", 1}, of), single, floor)})
+			duration(floor.cpu), duration(single.cpu), ratio(floor.cpu, single.cpu), leastRatio(r.figures(onNodes("ais", 1), of), single, floor)})
 	}
 	return table(plural.Of(s.nodes, "node")+", a bare server", []string{"operation", "bare ops/s", "bare / best peer", "ais / bare",
 		"bare CPU per op", "on 1 node", "bare CPU ratio", "least CPU ratio of ais"}, lines)
@@ -51,9 +51,9 @@ func (r *Result) againstFloor(s system) string {
 func (r *Result) codedFloor(s system) string {
 	var lines [][]string
 	for _, of := range r.rows {
-		one, two := r.figures(s, of), r.figures(system{"bare", s.nodes}, of)
+		one, two := r.figures(s, of), r.figures(s.as("bare"), of)
 		if of.op == bench.Get && one.rate > 0 {
-			lines = append(lines, []string{of.title(), duration(one.cpu), duration(two.cpu), ratio(one.cpu, two.cpu), leastRatio(r.figures(system{"ais", s.nodes}, of), two, one)})
+			lines = append(lines, []string{of.title(), duration(one.cpu), duration(two.cpu), ratio(one.cpu, two.cpu), leastRatio(r.figures(s.as("ais"), of), two, one)})
 		}
 	}
 	return table(fmt.Sprintf("%s, a bare server with one copy against two", plural.Of(s.nodes, "node")),

@@ -55,10 +55,10 @@ func median(values []float64) float64 {
 	return (v[(len(v)-1)/2] + v[len(v)/2]) / 2
 }
 
-// bestPeer returns the fastest other product with as many nodes.
-func (r *Result) bestPeer(nodes int, of row) (name string, best figures) {
+// bestPeer returns the fastest other product on the same hardware.
+func (r *Result) bestPeer(on shape, of row) (name string, best figures) {
 	for _, s := range r.systems {
-		if f := r.figures(s, of); s.isPeer() && !s.usesTLS() && s.nodes == nodes && f.rate > best.rate {
+		if f := r.figures(s, of); s.isPeer() && !s.usesTLS() && s.shape == on && f.rate > best.rate {
 			name, best = products[s.product], f
 		}
 	}
@@ -71,15 +71,19 @@ func (r *Result) Markdown() string {
 		plural.Of(r.Rounds, "round"), r.Seconds, plural.Of(r.Cores, "core"),
 		number(median(r.DiskMBPerSecond)), number(slices.Min(r.DiskMBPerSecond)), number(slices.Max(r.DiskMBPerSecond)))
 	for _, s := range r.systems {
+		if s.survivesTwo() {
+			out += r.shapeTables(s)
+			continue
+		}
 		switch s.product {
 		case "ais", "aisdefault", "aisplain":
 			out += r.againstPeers(s) + r.againstDisk(s)
 		case "aisec":
-			out += r.againstMinIO(s, system{"miniod", s.nodes}) + r.againstCopies(s)
+			out += r.againstMinIO(s, s.as("miniod")) + r.againstCopies(s)
 		case "aisecplain":
-			out += r.againstMinIO(s, system{"miniod", s.nodes})
+			out += r.againstMinIO(s, s.as("miniod"))
 		case "aisectls":
-			out += r.againstMinIO(s, system{"miniodtls", s.nodes})
+			out += r.againstMinIO(s, s.as("miniodtls"))
 		case "bare":
 			out += r.againstFloor(s) + r.againstDisk(s)
 		case "barec":
@@ -102,7 +106,7 @@ func (s system) title() string {
 
 func (r *Result) againstPeers(s system) string {
 	header := []string{"operation", "ais ops/s", "best peer ops/s", "ratio", "ais p99", "peer p99", "ais CPU per op", "peer CPU per op"}
-	single := system{"ais", 1}
+	single := onNodes("ais", 1)
 	scaled := s != single && slices.Contains(r.systems, single)
 	if scaled {
 		header = append(header, fmt.Sprintf("CPU per op, %s / %s", s, single))
@@ -110,7 +114,7 @@ func (r *Result) againstPeers(s system) string {
 	var lines [][]string
 	for _, of := range r.rows {
 		f := r.figures(s, of)
-		name, peer := r.bestPeer(s.nodes, of)
+		name, peer := r.bestPeer(s.shape, of)
 		lead := ratio(f.rate, peer.rate)
 		if f.rate > 0 && f.rate < peer.rate {
 			lead = "**" + lead + "** (slower)"
@@ -141,20 +145,24 @@ func (r *Result) againstDisk(s system) string {
 
 // againstMinIO compares two clusters that erasure-code.
 func (r *Result) againstMinIO(s, minio system) string {
+	return r.against(s.title()+", `ec=2+1` against a "+products[minio.product], s, minio, "MinIO")
+}
+
+// against compares ais with one other system, whose columns have a name.
+func (r *Result) against(title string, s, other system, name string) string {
 	var lines [][]string
 	for _, of := range r.rows {
-		if f, peer := r.figures(s, of), r.figures(minio, of); peer.rate > 0 {
+		if f, peer := r.figures(s, of), r.figures(other, of); peer.rate > 0 {
 			lines = append(lines, []string{of.title(), number(f.rate), number(peer.rate), ratio(f.rate, peer.rate), duration(f.cpu), duration(peer.cpu)})
 		}
 	}
-	return table(s.title()+", `ec=2+1` against a "+products[minio.product],
-		[]string{"operation", "ais ops/s", "MinIO ops/s", "ratio", "ais CPU per op", "MinIO CPU per op"}, lines)
+	return table(title, []string{"operation", "ais ops/s", name + " ops/s", "ratio", "ais CPU per op", name + " CPU per op"}, lines)
 }
 
 func (r *Result) againstCopies(s system) string {
 	var lines [][]string
 	for _, of := range r.rows {
-		coded, copied := r.figures(s, of), r.figures(system{"ais", s.nodes}, of)
+		coded, copied := r.figures(s, of), r.figures(s.as("ais"), of)
 		if of.op == bench.Get && copied.rate > 0 {
 			lines = append(lines, []string{of.title(), number(coded.rate), number(copied.rate), duration(coded.cpu), duration(copied.cpu), ratio(coded.cpu, copied.cpu)})
 		}

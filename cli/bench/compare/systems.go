@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais/cli/bench"
+	"github.com/ais/ais/cmap/control"
 )
 
 // Node i of every system uses the ten ports from 10·i on.
@@ -18,8 +19,8 @@ import (
 func (c *cluster) startAIS(ctx context.Context) error {
 	c.env = append(c.env, "AIS_ROOT_ACCESS_KEY="+c.access, "AIS_ROOT_SECRET_KEY="+c.secret,
 		"AIS_ACCESS_KEY="+c.access, "AIS_SECRET_KEY="+c.secret, "AIS_ENDPOINT="+c.url(0))
-	err := c.serve(ctx, "dev", "--dir", "cluster", "--nodes", strconv.Itoa(c.nodes), "--mountpaths", "1", "--port", strconv.Itoa(c.port),
-		"--tls="+strconv.FormatBool(c.usesTLS()))
+	err := c.serve(ctx, "dev", "--dir", "cluster", "--nodes", strconv.Itoa(c.nodes), "--mountpaths", strconv.Itoa(c.disksOfNode()),
+		"--port", strconv.Itoa(c.port), "--tls="+strconv.FormatBool(c.usesTLS()))
 	if err != nil {
 		return err
 	}
@@ -41,6 +42,9 @@ func (c *cluster) startAIS(ctx context.Context) error {
 	for _, n := range described.Nodes {
 		c.pids = append(c.pids, n.PID)
 	}
+	if c.hasDefaultPolicy() {
+		return c.awaitDefaultCode(ctx)
+	}
 	if _, err := c.callWhenUp(ctx, "config", "cluster", fmt.Sprint("bucket.policy=copies=", c.copies())); err != nil {
 		return err
 	}
@@ -56,23 +60,31 @@ func (c *cluster) startAIS(ctx context.Context) error {
 	return err
 }
 
-// startMinIO runs one process with a drive for each node, or a cluster.
+// awaitDefaultCode creates the bucket, and returns when the cluster has chosen a code for it. Until then it refuses the ec job.
+//
+// The policy auto counts the directories of one node as one disk, and would keep copies. There the bucket names the
+// code that auto chooses for as many real disks.
+func (c *cluster) awaitDefaultCode(ctx context.Context) error {
+	create := "bucket create " + bucket
+	if c.nodes == 1 {
+		create += fmt.Sprintf(" --policy ec=%d+%d", c.disks-control.AutoParity, control.AutoParity)
+	}
+	for _, step := range []string{"wait rebalance", create, "start ec " + bucket} {
+		if _, err := c.callWhenUp(ctx, strings.Fields(step)...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// startMinIO runs one process with all drives, or a cluster.
 func (c *cluster) startMinIO(ctx context.Context) error {
 	c.env = append(c.env, "MINIO_ROOT_USER="+c.access, "MINIO_ROOT_PASSWORD="+c.secret,
 		"MINIO_UPDATE=off", "MINIO_CALLHOME_ENABLE=off", "MINIO_BROWSER=off",
 		"MINIO_CI_CD=1") // accepts drives on the root filesystem
-	if c.isMinIOCluster() {
-		return c.startMinIOCluster(ctx)
+	if c.survivesTwo() {
+		c.env = append(c.env, "MINIO_STORAGE_CLASS_STANDARD=EC:2")
 	}
-	args := []string{"server", "--address", c.address(0)}
-	for i := range c.nodes {
-		args = append(args, filepath.Join(c.dir, fmt.Sprint("drive", i)))
-	}
-	return c.serve(ctx, args...)
-}
-
-// startMinIOCluster runs one process for each node. With a certificate they also use TLS among themselves.
-func (c *cluster) startMinIOCluster(ctx context.Context) error {
 	if c.usesTLS() {
 		certificate, key, err := c.certify(c.dir, c.host)
 		if err == nil {
@@ -82,6 +94,18 @@ func (c *cluster) startMinIOCluster(ctx context.Context) error {
 			return err
 		}
 	}
+	if c.isMinIOCluster() {
+		return c.startMinIOCluster(ctx)
+	}
+	args := []string{"server", "--certs-dir", c.dir, "--address", c.address(0)}
+	for i := range c.nodes * c.disksOfNode() {
+		args = append(args, filepath.Join(c.dir, fmt.Sprint("drive", i)))
+	}
+	return c.serve(ctx, args...)
+}
+
+// startMinIOCluster runs one process for each node. With a certificate they also use TLS among themselves.
+func (c *cluster) startMinIOCluster(ctx context.Context) error {
 	var drives []string
 	for i := range c.nodes {
 		drives = append(drives, c.url(10*i)+filepath.Join(c.dir, fmt.Sprint("drive", i)))
