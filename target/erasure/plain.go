@@ -96,11 +96,3 @@ func (m *stripeMarks) take(width stripe.Width, size int) (plain []transport.Span
 	m.hidden = slices.DeleteFunc(m.hidden, func(v interval) bool { return v.to <= m.taken })
 	return plain
 }
-
-// writeMixed is sink.Write for bytes of which some parts are plain.
-func writeMixed(ctx context.Context, to sink, p []byte, plain []transport.Span) error {
-	if there, ok := to.(*thereSink); ok {
-		return there.write(ctx, p, plain)
-	}
-	return to.Write(ctx, p)
-}
