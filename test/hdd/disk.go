@@ -5,11 +5,14 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
+	"time"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/ais/ais/test/loopfs"
+	"github.com/ais/ais/test/prereq"
 )
 
 const (
@@ -17,26 +20,41 @@ const (
 	readAheadSectors = 256 // 128 KiB
 )
 
-// Disk is a simulated hard disk with XFS.
+// Disk is a simulated hard disk with a filesystem.
 type Disk struct {
 	Dir string // its mount point
 
 	drive  string
 	device string
+	format format
 }
 
-// Add formats and mounts a new disk, which is Instant.
+// format says how a filesystem is made and mounted.
+type format struct {
+	filesystem Filesystem
+	before     []string // the arguments of mkfs, around the device
+	after      []string
+	options    string // of the mount
+}
+
+// Add formats a new disk with XFS and mounts it. The disk is Instant.
 func (r *Rack) Add(t testing.TB) *Disk {
+	t.Helper()
+	return r.add(t, addCall{Model: r.Model}, format{filesystem: XFS, before: []string{"-qfK", "-l", "size=64m"}})
+}
+
+func (r *Rack) add(t testing.TB, call addCall, f format) *Disk {
 	t.Helper()
 	drive, err := os.MkdirTemp(filepath.Join(r.Dir, mountsFolder), "")
 	must(t, err)
-	must(t, r.calls.Call("Rack.Add", addCall{drive, r.Model}, nil))
+	call.Drive = drive
+	must(t, r.calls.Call("Rack.Add", call, nil))
 	loop, err := attachLoop(filepath.Join(drive, imageName))
 	must(t, err)
 	defer release(loop)
 	must(t, unix.IoctlSetInt(int(loop.Fd()), unix.BLKRASET, readAheadSectors))
-	d := &Disk{Dir: drive + "-xfs", drive: drive, device: loop.Name()}
-	loopfs.Run(t, "mkfs.xfs", "-qfK", "-l", "size=64m", d.device)
+	d := &Disk{Dir: drive + "-" + string(f.filesystem), drive: drive, device: loop.Name(), format: f}
+	loopfs.Run(t, "mkfs."+string(f.filesystem), slices.Concat(f.before, []string{d.device}, f.after)...)
 	d.mount(t)
 	return d
 }
@@ -82,18 +100,46 @@ func openFreeLoop() (*os.File, error) {
 func (d *Disk) mount(t testing.TB) {
 	t.Helper()
 	must(t, os.Mkdir(d.Dir, 0o700))
-	must(t, unix.Mount(d.device, d.Dir, "xfs", unix.MS_NOATIME, ""))
+	err := unix.Mount(d.device, d.Dir, string(d.format.filesystem), unix.MS_NOATIME, d.format.options)
+	if errors.Is(err, unix.ENODEV) {
+		prereq.Missing(t, "a kernel with "+string(d.format.filesystem))
+	}
+	must(t, err)
 }
 
 // Remount empties all caches of the disk, as a reboot does. No file on it may be open.
 func (d *Disk) Remount(t testing.TB) {
+	t.Helper()
+	d.whileUnmounted(t, func() {})
+}
+
+// whileUnmounted runs a function that may change the drive's content.
+func (d *Disk) whileUnmounted(t testing.TB, do func()) {
 	t.Helper()
 	loop, err := os.Open(d.device) // keeps the device while it is not mounted
 	must(t, err)
 	defer release(loop)
 	must(t, unix.Unmount(d.Dir, 0))
 	must(t, os.Remove(d.Dir)) // a copy of the mount in another namespace would keep the caches
+	must(t, awaitUnused(d.device))
+	do()
+	must(t, unix.IoctlSetInt(int(loop.Fd()), unix.BLKFLSBUF, 0)) // the device has a cache of its own
 	d.mount(t)
+}
+
+// awaitUnused waits until no filesystem holds a device. Another process may be the last to let go of a mount.
+func awaitUnused(device string) error {
+	deadline := time.Now().Add(time.Minute)
+	for {
+		exclusive, err := os.OpenFile(device, os.O_RDONLY|unix.O_EXCL, 0)
+		if err == nil {
+			return exclusive.Close()
+		}
+		if !errors.Is(err, unix.EBUSY) || time.Now().After(deadline) {
+			return err
+		}
+		<-time.After(10 * time.Millisecond)
+	}
 }
 
 // Sync writes out all that the filesystem has buffered.

@@ -1,6 +1,7 @@
 package hdd
 
 import (
+	"math/rand/v2"
 	"sync"
 	"time"
 )
@@ -21,12 +22,14 @@ const cachedWritesMax = 64
 type drive struct {
 	model      Model
 	writeCache chan struct{} // a token for each acknowledged write that the head has not served; when full, writes wait
+	gate       *flushGate    // nil unless the drive is volatile
 
 	mu       sync.Mutex
 	changed  sync.Cond // the queue or the write-back cache has changed, or the drive has stopped
 	head     head
 	back     writeBack
 	pages    pages
+	undo     *undoLog // nil unless the drive is volatile
 	slowness Slowness
 	stopped  bool
 }
@@ -34,6 +37,14 @@ type drive struct {
 func newDrive(model Model) *drive {
 	d := &drive{model: model, writeCache: make(chan struct{}, cachedWritesMax), pages: pages{}}
 	d.changed.L = &d.mu
+	return d
+}
+
+// newVolatileDrive returns a Plain drive that can lose its power.
+func newVolatileDrive(gate *flushGate) *drive {
+	d := newDrive(Plain)
+	d.gate = gate
+	d.undo = &undoLog{before: pages{}}
 	return d
 }
 
@@ -46,6 +57,9 @@ func (d *drive) read(to []byte, off int64) {
 
 func (d *drive) write(from []byte, off int64) {
 	d.mu.Lock()
+	if d.undo != nil {
+		d.undo.note(d.pages, extent{off, off + int64(len(from))})
+	}
 	d.pages.write(from, off)
 	d.mu.Unlock()
 	switch d.model {
@@ -73,6 +87,13 @@ func (d *drive) flush() {
 	if d.model == Plain {
 		<-d.submit(flush, 0, 0)
 	}
+	if d.gate == nil {
+		return
+	}
+	d.gate.pass()
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.undo.flush()
 }
 
 func (d *drive) submit(op operation, off int64, size int) <-chan struct{} {
@@ -144,6 +165,18 @@ func (d *drive) setSlowness(s Slowness) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.slowness = s
+}
+
+func (d *drive) cutPower(random *rand.Rand) (lostPages int) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.undo.cut(random)
+}
+
+func (d *drive) restorePower() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.undo.apply(d.pages)
 }
 
 func (d *drive) counts() Counts {

@@ -2,6 +2,7 @@ package hdd
 
 import (
 	"errors"
+	"math/rand/v2"
 	"net/rpc"
 	"os"
 	"os/exec"
@@ -28,12 +29,13 @@ func Main(m *testing.M) error {
 // serveRack answers calls until the test process closes the socket or ends. Then it cleans up.
 func serveRack(dir string) error {
 	signal.Ignore(syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGPIPE)
-	s := &rackServer{drives: map[string]*drive{}}
+	s := &rackServer{drives: map[string]*drive{}, gate: newFlushGate()}
 	calls := rpc.NewServer()
 	if err := calls.RegisterName("Rack", s); err != nil {
 		return err
 	}
 	calls.ServeConn(os.Stdin)
+	s.gate.open()
 	for _, d := range s.drives {
 		d.setSlowness(Instant)
 	}
@@ -58,6 +60,7 @@ func removeMounts(dir string) error {
 // rackServer has the calls of a rack's process.
 type rackServer struct {
 	running sync.WaitGroup
+	gate    *flushGate
 
 	mu     sync.Mutex
 	drives map[string]*drive // by the mount point of the image
@@ -69,8 +72,14 @@ type slownessCall = struct {
 }
 
 type addCall = struct {
-	Drive string
-	Model Model
+	Drive    string
+	Model    Model
+	Volatile bool
+}
+
+type cutCall = struct {
+	Drives []string
+	Seed   uint64
 }
 
 func (s *rackServer) Add(call addCall, _ *struct{}) error {
@@ -78,6 +87,9 @@ func (s *rackServer) Add(call addCall, _ *struct{}) error {
 		return errors.New("the disk model must be plain, cached or cloud")
 	}
 	d := newDrive(call.Model)
+	if call.Volatile {
+		d = newVolatileDrive(s.gate)
+	}
 	server, err := mountImage(call.Drive, d)
 	if err != nil {
 		return err
@@ -106,5 +118,28 @@ func (s *rackServer) Counts(drives []string, sum *Counts) error {
 	for _, name := range drives {
 		*sum = sum.Plus(s.drives[name].counts())
 	}
+	return nil
+}
+
+func (s *rackServer) NextFlush(_ struct{}, waits *bool) error {
+	*waits = s.gate.next()
+	return nil
+}
+
+func (s *rackServer) CutPower(call cutCall, lostPages *int) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	random := rand.New(rand.NewPCG(call.Seed, 0))
+	for _, name := range call.Drives {
+		*lostPages += s.drives[name].cutPower(random)
+	}
+	s.gate.open()
+	return nil
+}
+
+func (s *rackServer) RestorePower(drive string, _ *struct{}) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.drives[drive].restorePower()
 	return nil
 }
