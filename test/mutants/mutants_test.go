@@ -1,12 +1,15 @@
 package mutants
 
 import (
+	"errors"
 	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/ais/ais/test/prereq"
 )
 
 // root is that of the module.
@@ -49,9 +52,11 @@ func killAll(t *testing.T, all []mutation) {
 		baseline := baselines[name]
 		t.Run(m.rule, func(t *testing.T) {
 			t.Parallel()
-			if err := baseline(); err != nil {
-				t.Fatal(err)
+			err := baseline()
+			if errors.Is(err, errSkipped) {
+				prereq.Missing(t, "what "+m.test+" needs: "+err.Error())
 			}
+			must(t, err)
 			out, err := r.kill(t.Context(), m)
 			if err != nil {
 				t.Fatalf("%s: %v\n%s", m.test, err, out)

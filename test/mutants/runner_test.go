@@ -16,6 +16,7 @@ var (
 	errCompile  = errors.New("compile error")
 	errBaseline = errors.New("baseline failed")
 	errMissing  = errors.New("no such test")
+	errSkipped  = errors.New("test was skipped")
 	errTimeout  = errors.New("test timed out")
 	errCrash    = errors.New("test binary crashed")
 	errSurvived = errors.New("mutant survived")
@@ -76,11 +77,13 @@ func (r *runner) kill(ctx context.Context, m mutation) (string, error) {
 func (r *runner) run(ctx context.Context, m mutation, active string) (passed bool, out string, err error) {
 	c := exec.CommandContext(ctx, r.binaries[m.pkg], "-test.v", "-test.failfast", "-test.run=^"+m.test+"$", "-test.timeout="+r.timeout.String())
 	c.Dir = filepath.Join(r.root, m.pkg)
-	c.Env = append(os.Environ(), activeVariable+"="+active, "AIS_FULL=", "AIS_LONG=")
+	c.Env = append(os.Environ(), activeVariable+"="+active, "AIS_FULL=", "AIS_LONG=", "AIS_BIN=", "AIS_MINIATURE_BIN=")
 	raw, err := c.CombinedOutput()
 	out = string(raw)
 	hasLine := func(prefix string) bool { return strings.Contains("\n"+out, "\n"+prefix) }
 	switch {
+	case err == nil && strings.Contains(out, "--- SKIP: "+m.test): // or one of its subtests
+		return false, out, errSkipped
 	case err == nil && hasLine("--- PASS: "+m.test+" ("):
 		return true, out, nil
 	case err == nil:

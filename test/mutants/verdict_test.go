@@ -41,6 +41,8 @@ func TestCount(t *testing.T) {
 }
 
 func TestCountBroken(t *testing.T) { t.Error("always fails") }
+
+func TestNeedsMore(t *testing.T) { t.Run("part", func(t *testing.T) { t.Skip("needs root") }) }
 `
 
 // buildSample builds mutants of a small module.
@@ -76,6 +78,7 @@ func TestVerdicts(t *testing.T) {
 		{sampleMutant("exit", "TestCount", edits{"*n++": "exit(1)"}), nil, errCrash},
 		{sampleMutant("hang", "TestCount", edits{"*n++": "sleep(time.Hour)"}), nil, errTimeout},
 		{sampleMutant("missing test", "TestNone", edits{"*n++": ""}), errMissing, errMissing},
+		{sampleMutant("skipped test", "TestNeedsMore", edits{"*n++": ""}), errSkipped, errSkipped},
 		{sampleMutant("broken test", "TestCountBroken", edits{"*n++": ""}), errBaseline, nil},
 	}
 	var all []mutation

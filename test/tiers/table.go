@@ -116,7 +116,8 @@ var testFunction = regexp.MustCompile(`(?m)^func ((?:Test|Fuzz|Example)\w*)\(`)
 
 // assign gives a suite to each test of real processes, and to each test in another file that a pattern names.
 func (t *Table) assign(tree fs.FS) error {
-	patterns := []string{"test/integration/*_test.go", "test/integration/internal/fullsize/*_test.go", "test/integration/internal/harddisk/*_test.go"}
+	patterns := []string{"test/integration/*_test.go", "test/integration/internal/fullsize/*_test.go", "test/integration/internal/harddisk/*_test.go",
+		"test/integration/internal/powercut/*_test.go"}
 	for _, s := range t.Suites {
 		for _, pattern := range s.patterns {
 			patterns = append(patterns, filePattern(pattern))
