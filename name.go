@@ -10,7 +10,6 @@ const (
 	InlineMax    = 128 << 10 // payload up to this lies in the entry's own record
 	ObjectMax    = 5 << 40   // bytes of an object
 	PartMax      = 5 << 30   // bytes of a part, and of a single S3 PUT
-	PartMin      = 5 << 20   // bytes of every part but the last
 	PartsMax     = 10000     // parts of an upload
 	BlockSize    = 64 << 10  // payload is hashed in blocks of this size
 	BucketMin    = 3

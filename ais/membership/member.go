@@ -1,6 +1,7 @@
 package membership
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"crypto/rand"
@@ -38,6 +39,7 @@ type Config struct {
 	Addresses cmap.Addresses // as advertised
 	Zone      string
 	Version   string // of the program
+	Level     uint32 // the command level that it announces; 0: control.Level
 	TLS       bool   // whether the public ports speak it
 	// ProbedAsMinIO has the public port answer health checks as MinIO does while it waits for its peers.
 	ProbedAsMinIO bool
@@ -148,7 +150,7 @@ func (m *Member) self() cmap.Node {
 	weight, capacity, _ := m.Size()
 	return cmap.Node{ID: m.Dir.Record.Node, Roles: m.Dir.Roles, Zone: m.Zone, Epoch: m.Dir.Epoch(), Seat: m.Dir.Boot.Seat,
 		Addresses: m.Addresses, Weight: weight, Capacity: capacity,
-		Versions: cmap.Versions{Format: formatVersion, Wire: consensus.WireVersion, Command: control.Level, Program: m.Version}}
+		Versions: cmap.Versions{Format: formatVersion, Wire: consensus.WireVersion, Command: cmp.Or(m.Level, control.Level), Program: m.Version}}
 }
 
 // Start is this process as the map is to know it.

@@ -97,7 +97,7 @@ func (n *node) openDir(g *group) error {
 	}
 	c := &n.cfg
 	n.network = nodenet.New(&nodenet.Book{})
-	n.member = membership.New(membership.Config{Dir: n.dir, Network: n.network, Zone: c.Zone, Version: n.surroundings.Version,
+	n.member = membership.New(membership.Config{Dir: n.dir, Network: n.network, Zone: c.Zone, Version: n.surroundings.Version, Level: n.surroundings.Level,
 		Addresses: cmap.Addresses{Public: c.advertised(c.Listen), Cluster: c.advertisedToNodes(c.Cluster), Gossip: c.advertisedToNodes(c.Gossip)},
 		TLS:       c.TLSCert != "", Size: n.disks.Weigher.Size, RootAccessKey: c.RootAccessKey, RootSecretKey: c.RootSecretKey,
 		Probe: restorecheck.Probe, Announce: n.surroundings.Announce, ProbedAsMinIO: n.surroundings.ProbedOnPublicPort, Log: n.log})

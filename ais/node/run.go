@@ -71,6 +71,9 @@ type Surroundings struct {
 	AsOwner bool
 	// Machine replaces the disks, network and clocks of this machine in a simulation. Programs leave it to Hold, or nil.
 	Machine *machine.Machine
+	// Level is the command level that the node announces. A simulation lowers it to found a cluster that it can then
+	// upgrade. Programs leave it 0, which means the newest.
+	Level uint32
 	// Plan is what the cluster must have before the public port opens. It may be nil.
 	Plan *provision.Plan
 	// ProbedOnPublicPort has that port pass liveness probes during a slow start. Otherwise it stays closed, so that clients
