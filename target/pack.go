@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap/invariant"
 	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/packing"
 	"github.com/ais/ais/target/replica"
@@ -77,7 +78,11 @@ func (t *Target) Packed(ctx context.Context, _ ais.NodeID, q *replica.Packed) (*
 
 // repoint needs no flush of the index: a location list is a synced record, and vacuum flushes before it removes a replica.
 func (t *Target) repoint(ctx context.Context, st *volume.Store, references [][]byte) error {
-	return st.Take(ctx, references, volume.TakeOptions{Held: true})
+	if err := st.Take(ctx, references, volume.TakeOptions{Held: true}); err != nil {
+		return err
+	}
+	invariant.Mark(t.opt.Logger, invariant.Event{Step: invariant.RecordsRepointed})
+	return nil
 }
 
 // Stores returns the stores that are in service.

@@ -24,7 +24,7 @@ const (
 // brim fills a healthy cluster with its own data until a write gets 507. The full cluster must survive a power loss and serve
 // all reads. Deletes of every other object, which empty few files, must then make room without a command.
 func (f *fault) brim() bool {
-	if f.brimmed || f.shape.filled > 0 || f.diskCount() > brimDisksMax {
+	if f.brimmed || f.unfinalized || f.shape.filled > 0 || f.diskCount() > brimDisksMax {
 		return false
 	}
 	f.brimmed = true
@@ -63,6 +63,9 @@ func (w *world) diskCount() (count int) {
 }
 
 func (w *world) halfEmpty() error {
+	if w.shape.keepsFiles() { // they may take three fifths of the room, until a vacuum is requested
+		w.vacuum()
+	}
 	if percent := w.fullestPercent(); percent > 50 {
 		return fmt.Errorf("a disk is %d %% full", percent)
 	}

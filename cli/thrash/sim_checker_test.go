@@ -29,7 +29,7 @@ type diskChecker struct {
 	catalog *catalog
 	nodes   nodeStates
 	reached map[string]int
-	trap    *markTrap // or nil
+	traps   []*markTrap
 	// disturbed has the servers that may have set a disk aside, or lost records, and until when. ais has other
 	// safeguards for such disks, so what they hold proves nothing against a step.
 	disturbed map[*server]time.Time
@@ -37,6 +37,7 @@ type diskChecker struct {
 	harmedAt  ais.Stamp // the newest on any disk at that time
 	// deceived is until when a disk may lack records of which its node does not know that. The zero time if none ever did.
 	deceived  time.Time
+	deceivers []*server // that have ever had such a disk; nil stands for all
 	indexed   []earlierImage
 	readAt    map[*diskReader]time.Time
 	takeovers struct { // there is one for each slot, so they share what was read
@@ -58,6 +59,7 @@ func newDiskChecker(w *world) *diskChecker {
 func (c *diskChecker) install(s *server, disks []*simulated.Disk) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.refresh() // the catalog learns which shards go with the old disks
 	c.readers = slices.DeleteFunc(c.readers, func(r *diskReader) bool { return r.server == s })
 	for _, d := range disks {
 		c.readers = append(c.readers, newDiskReader(s, d, c.catalog))
@@ -93,11 +95,12 @@ func (c *diskChecker) harm() {
 	}
 }
 
-// deceive precedes a change of a disk that its node may not notice.
-func (c *diskChecker) deceive() {
+// deceive precedes a change of a disk that its node may not notice. A nil server stands for all.
+func (c *diskChecker) deceive(s *server) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.deceived = untilRecovery()
+	c.deceivers = append(c.deceivers, s)
 }
 
 func (c *diskChecker) recovered() {
@@ -123,6 +126,20 @@ func (c *diskChecker) undisturbed(s *server) bool { return time.Now().After(c.di
 func (c *diskChecker) unharmed() bool { return time.Now().After(c.harmed) }
 
 func (c *diskChecker) undeceived() bool { return time.Now().After(c.deceived) }
+
+// deceivedUntil is the field deceived for one server.
+func (c *diskChecker) deceivedUntil(s *server) time.Time {
+	if slices.Contains(c.deceivers, s) || slices.Contains(c.deceivers, nil) {
+		return c.deceived
+	}
+	return time.Time{}
+}
+
+// touched reports whether a fault since the last recovery may have cost a server some data.
+func (c *diskChecker) touched(s *server) bool {
+	destroyed := !slices.ContainsFunc(c.readers, func(r *diskReader) bool { return r.server == s })
+	return !c.undisturbed(s) || destroyed && !c.unharmed()
+}
 
 // counts reports whether the records of a disk are in use under a map, as they are, even if its node is away.
 func (c *diskChecker) counts(d *diskImage, m *cmap.Map) bool {
@@ -151,7 +168,7 @@ func (c *diskChecker) readWhere(chosen func(*server) bool) (disks diskImages) {
 		}
 		before := reader.image
 		now := reader.read()
-		if before != nil && before != now && c.readAt[reader].After(c.deceived) {
+		if before != nil && before != now && c.readAt[reader].After(c.deceivedUntil(reader.server)) {
 			c.report(now.String(), checkKept(before, now, c.undisturbed(now.server)))
 		}
 		c.readAt[reader] = time.Now()
@@ -185,9 +202,7 @@ func (c *diskChecker) observe(n *nodeState, e invariant.Event) {
 	if err := c.check(n, e); err != nil {
 		c.report(fmt.Sprintf("%s on %s", e.Step, n.server.name()), err)
 	}
-	if c.trap.springs(n.server, e.Step) {
-		c.trap = nil
-	}
+	c.traps = slices.DeleteFunc(c.traps, func(t *markTrap) bool { return t.springs(n.server, e.Step) })
 }
 
 // observeDamage requires that a node finds damage in a volume only where a fault may have caused some. The repair from
@@ -213,14 +228,19 @@ func (c *diskChecker) check(n *nodeState, e invariant.Event) error {
 		return c.checkJudgement(n, e)
 	case invariant.TombstonePurged:
 		return c.checkTombstone(s, e)
-	case invariant.SetKept, invariant.TakeoverRepaired, invariant.MapApplied, invariant.LeaseChanged: // they are frequent, and remove nothing
+	case invariant.SetKept, invariant.TakeoverRepaired, invariant.MapApplied, invariant.LeaseChanged,
+		invariant.ShardReceived, invariant.SetEncoded, invariant.SetStriped, invariant.RecordsRepointed: // they are frequent, and remove nothing
 		return nil
 	}
 	promises := c.world.promises(c.world.now())
 	disks := c.read()
 	var err error
 	switch e.Step {
+	case invariant.CopiesReplaced, invariant.SetRewritten:
+		err = c.checkMade(e, disks)
 	case invariant.ShardFreed:
+		set, _ := e.Volume.Shard()
+		c.catalog.freed[set] = true
 		err = c.checkFreed(e, disks, promises)
 	case invariant.ShardMoved, invariant.ShardShifted:
 		err = c.checkMoved(e, disks)
@@ -241,17 +261,41 @@ func checkReadable(promises []promise, disks diskImages) error {
 	return nil
 }
 
-// checkComplete requires that no value depends on a set that lacks a shard, unless a fault has destroyed some. A disk that
-// was set aside may also return with the remains of a freed set, which are then rebuilt.
+// checkComplete requires that no value depends on a set that lacks a shard, unless a fault explains that.
 func (c *diskChecker) checkComplete(promises []promise, disks diskImages) error {
-	disturbed := slices.ContainsFunc(disks, func(d *diskImage) bool { return !c.undisturbed(d.server) })
-	if disturbed || !c.unharmed() {
-		return nil
-	}
+	complete := func(v ais.VolumeID) bool { return disks.isComplete(v) || c.explains(v, disks) }
 	for _, p := range promises {
-		if !p.storedIn(disks, disks.isComplete) {
+		if !p.storedIn(disks, complete) {
 			return fmt.Errorf("%v is only in sets that lack shards%s", p, p.traces(disks))
 		}
+	}
+	return nil
+}
+
+// explains reports whether a fault has touched a holder of each shard that the set of a volume lacks. A disk that was set
+// aside may also return with the remains of a freed set, which are then rebuilt.
+func (c *diskChecker) explains(v ais.VolumeID, disks diskImages) bool {
+	set, _ := v.Shard()
+	if c.catalog.freed[set] {
+		return !c.unharmed() || slices.ContainsFunc(disks, func(d *diskImage) bool { return !c.undisturbed(d.server) })
+	}
+	data, parity, _ := set.Shape()
+	for i := range data + parity {
+		shard := set.Volume(i)
+		intact := slices.ContainsFunc(disks, func(d *diskImage) bool { return d.shards[shard] })
+		if !intact && !slices.ContainsFunc(c.catalog.holders[shard], c.touched) {
+			return false
+		}
+	}
+	return true
+}
+
+// checkMade requires that all shards of a new set are durable, unless no store refers to it any more.
+func (c *diskChecker) checkMade(e invariant.Event, disks diskImages) error {
+	set, _ := e.Volume.Shard()
+	used := slices.ContainsFunc(disks, func(d *diskImage) bool { return d.refers[set] })
+	if used && !disks.isComplete(e.Volume) && !c.explains(e.Volume, disks) {
+		return fmt.Errorf("stores refer to set %s, of which only %d shards are durable", set, disks.intactShards(set))
 	}
 	return nil
 }

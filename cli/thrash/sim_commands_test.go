@@ -143,6 +143,9 @@ func (f *fault) movePrimary() bool {
 }
 
 func (f *fault) anyBucket() string {
+	if f.large != nil && f.oneIn(3) {
+		return largeBucket
+	}
 	if f.undoLog != nil && f.oneIn(3) {
 		return undoBucket
 	}
@@ -156,9 +159,11 @@ func (f *fault) anyBucket() string {
 }
 
 func (f *fault) changePolicy() bool {
+	return f.setPolicy(f.anyBucket(), f.shape.drawPolicy(f.random))
+}
+
+func (f *fault) setPolicy(bucket, policy string) bool {
 	f.exposure.changes++
-	bucket := f.anyBucket()
-	policy := f.shape.drawPolicy(f.random)
 	f.say("%s gets the policy %s", bucket, policy)
 	if len(f.outages()) > 0 { // they were allowed under the old policy
 		f.exposure.exceed()

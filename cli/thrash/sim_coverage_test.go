@@ -22,6 +22,7 @@ const (
 	freedWhileOut    = "shard freed while a target is out"
 	purgedUnsettled  = "purge agreed under an unsettled map"
 	purgedWhileOut   = "purge agreed while a target is out"
+	toleranceTried   = "tolerance tried"
 	constructedTries = 12 // for each mark or kind of fault that is still missing
 )
 
@@ -72,6 +73,14 @@ func schedulesByMark() map[string]string {
 		string(invariant.WriteAccepted):     "failovers",
 		string(invariant.WriteAcknowledged): "failovers",
 		string(invariant.DisksJudged):       "failovers",
+		string(invariant.ShardReceived):     "crashes-in-coding",
+		string(invariant.SetEncoded):        "crashes-in-coding",
+		string(invariant.SetStriped):        "crashes-in-coding",
+		string(invariant.RecordsRepointed):  "crashes-in-coding",
+		string(invariant.CopiesReplaced):    "crashes-in-coding",
+		string(invariant.SetRewritten):      "crashes-in-coding",
+		string(invariant.VolumeEmptied):     "crashes-in-coding",
+		toleranceTried:                      "crashes-in-coding",
 		plainValueSeen:                      "plain-data",
 		stopRefused:                         "unsettled-pair",
 	}
@@ -97,7 +106,7 @@ func (c *campaign) completeCoverage(t *testing.T) {
 	}
 	for _, k := range stepKinds() {
 		c.playUntil(t, k.name, c.fired, func(try int) schedule {
-			if k.weight == 0 {
+			if k.weight == 0 || k.class == classCheck && !(shape{cold: true}).allows(k.name) {
 				return storedScheduleWith(t, k.name, try)
 			}
 			return scheduleOf(k, try)
@@ -105,7 +114,7 @@ func (c *campaign) completeCoverage(t *testing.T) {
 	}
 }
 
-// storedScheduleWith returns a schedule for a kind of step that no seed draws.
+// storedScheduleWith returns a schedule for a kind of step that needs a certain cluster.
 func storedScheduleWith(t *testing.T, kind string, try int) schedule {
 	for s := range storedScenarios(t) {
 		if slices.ContainsFunc(s.steps, func(a action) bool { return a.kind == kind }) {
@@ -137,7 +146,7 @@ func scheduleOf(k stepKind, try int) schedule {
 		s.shape.disks = 3
 	case kindSplit:
 		s.shape.nodes = 4
-	case "rot-shards", "add-cold", "delete-cold", "age":
+	case "rot-shards", "add-cold", "delete-cold", "age", kindCrashAtMark, kindFailAtMark:
 		s.shape.cold = true
 	}
 	for i := range 3 {

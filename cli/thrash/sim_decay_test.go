@@ -262,18 +262,21 @@ func (f *fault) rotReplaced() bool {
 // leaveWithRemnant decommissions a server that has a damaged shard of a set which the others have freed.
 func (f *fault) leaveWithRemnant() bool {
 	defer f.pauseClients()()
+	shards := shardsOn(f.bay)
+	if len(shards) == 0 {
+		return false
+	}
+	content, err := f.bay.Content().ReadFile(shards[0])
+	must(err)
 	f.addServer(f.shape.disks).start()
 	f.awaitHealth()
 	f.await("the rebalance is stopped", formMax, func() error { return f.admin.configure("rebalance.enabled", "false") })
-	file := shardsOn(f.bay)[0]
-	content, err := f.bay.Content().ReadFile(file)
-	must(err)
 	f.server.leaving = true
 	f.await("the decommission begins", formMax, func() error { return f.admin.changeNode(f.server.nodeID(), api.Decommission) })
 
 	f.server.cutPower()
 	const unusedSet = "8123456789ab0220" // the header names another
-	must(f.bay.Content().WriteFileSync(path.Join(path.Dir(file), unusedSet+".shard"), content))
+	must(f.bay.Content().WriteFileSync(path.Join(path.Dir(shards[0]), unusedSet+".shard"), content))
 	f.server.start()
 	f.await("the rebalance goes on", formMax, func() error { return f.admin.configure("rebalance.enabled", "true") })
 	f.admin.plan(f.server.name()+" leaves", f.decommission)

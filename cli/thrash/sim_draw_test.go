@@ -3,8 +3,10 @@
 package thrash
 
 import (
+	"maps"
 	"math/rand/v2"
 	"slices"
+	"testing"
 	"time"
 )
 
@@ -16,71 +18,113 @@ func except[T comparable](all []T, one T) []T {
 	return slices.DeleteFunc(slices.Clone(all), func(x T) bool { return x == one })
 }
 
-// drawSchedule returns the scenario of a seed. Each uses only some kinds of faults, and most of its faults hit the same
-// node, because a uniform choice would rarely combine the few that a bug needs.
+// breadth says how many nodes, kinds of faults and steps a seed has. Narrow ones are cheap, and repeat the few faults
+// that a bug may need. Wide ones reach the states that take many steps.
+type breadth int
+
+const (
+	narrow breadth = iota
+	medium
+	wide
+)
+
+// drawSchedule returns the scenario of a seed. Its features, settings and kinds of faults are drawn independently.
 func drawSchedule(seed uint64) schedule {
 	random := rand.New(rand.NewPCG(seed, 0))
-	s := schedule{shape: drawShape(random, seed)}
-	urn := drawKinds(random, s.shape)
-	victim := random.IntN(s.shape.nodes)
-	overlapMax := oneOf(random, 2, 3, 4) // faults that last at the same time
-	steps := oneOf(random, 20, 20, 30, 45, 45, 90, 180)
-	var lasting []int
-	for label := 1; label <= steps; label++ {
-		a := action{label: label, pause: drawPause(random)}
-		if random.IntN(overlapMax) < len(lasting) {
-			i := random.IntN(len(lasting))
-			a.kind = kindEnd
-			a.label = lasting[i]
-			lasting = slices.Delete(lasting, i, i+1)
-			s.steps = append(s.steps, a)
-			continue
-		}
-		if random.IntN(3) == 0 {
-			victim = random.IntN(s.shape.nodes + 1)
-		}
-		k := oneOf(random, urn...)
-		a.kind = k.name
-		a.node = victim
-		a.disk = random.IntN(12)
-		a.variant = random.IntN(1000)
-		if k.lasts {
-			lasting = append(lasting, label)
-		}
-		s.steps = append(s.steps, a)
+	if random.IntN(5) == 0 {
+		return drawTrial(random, seed)
 	}
-	if random.IntN(4) == 0 {
-		s = s.withUndo()
+	b := oneOf(random, slices.Concat(slices.Repeat([]breadth{narrow}, 13), slices.Repeat([]breadth{medium}, 6), []breadth{wide})...)
+	c := drawShape(random, seed, b)
+	s := drawSteps(random, c, drawKinds(random, c, b), b)
+	if c.allowsLiveCopy() && random.IntN(2) == 0 {
+		s = s.with(random, s.newAction(random, kindLiveCopy))
 	}
-	if random.IntN(4) == 0 {
-		brim := action{label: len(s.steps) + 1, kind: kindBrim, node: victim}
-		s.steps = slices.Insert(s.steps, random.IntN(len(s.steps)), brim)
+	if random.IntN(8) == 0 {
+		s = s.with(random, s.newAction(random, kindBrim))
 	}
 	return s
 }
 
-func drawShape(random *rand.Rand, seed uint64) shape {
+// drawSteps aims most faults at the same node, because a uniform choice would rarely combine the few that a bug needs.
+func drawSteps(random *rand.Rand, c shape, urn []stepKind, b breadth) schedule {
+	s := schedule{shape: c}
+	victim := random.IntN(c.nodes)
+	overlapMax := oneOf(random, 2, 3, 4) // faults that last at the same time
+	steps := oneOf(random, map[breadth][]int{narrow: {8, 12, 16, 20}, medium: {20, 30, 45}, wide: {90, 180}}[b]...)
+	var lasting []int
+	for range steps {
+		if random.IntN(overlapMax) < len(lasting) {
+			i := random.IntN(len(lasting))
+			s.steps = append(s.steps, action{label: lasting[i], kind: kindEnd, pause: drawPause(random)})
+			lasting = slices.Delete(lasting, i, i+1)
+			continue
+		}
+		if random.IntN(3) == 0 {
+			victim = random.IntN(c.nodes + 1)
+		}
+		k := oneOf(random, urn...)
+		a := s.newAction(random, k.name)
+		a.node = victim
+		if k.lasts {
+			lasting = append(lasting, a.label)
+		}
+		s.steps = append(s.steps, a)
+	}
+	if c.unfinalized && random.IntN(3) > 0 {
+		s = s.with(random, s.newAction(random, kindFinalize))
+	}
+	return s
+}
+
+// newAction draws the details of a step whose label the schedule does not have yet.
+func (s schedule) newAction(random *rand.Rand, kind string) action {
+	return action{label: len(s.steps) + 1, kind: kind, node: random.IntN(s.shape.nodes), disk: random.IntN(12), variant: random.IntN(1000), pause: drawPause(random)}
+}
+
+// with inserts a run of steps anywhere.
+func (s schedule) with(random *rand.Rand, steps ...action) schedule {
+	s.steps = slices.Insert(s.steps, random.IntN(len(s.steps)+1), steps...)
+	return s
+}
+
+func drawShape(random *rand.Rand, seed uint64, b breadth) shape {
+	oneIn := func(n int) bool { return random.IntN(n) == 0 }
 	c := shape{seed: seed, nodes: oneOf(random, 1, 1, 1, 2, 3, 3, 3, 3, 4, 4, 5, 6), disks: oneOf(random, 1, 2, 2, 3), versions: "none",
-		outAfter: oneOf(random, 3, hour, hour), feed: random.IntN(5) == 0, cold: true, aged: random.IntN(2) == 0}
+		outAfter: oneOf(random, 3, hour, hour), settings: drawSettings(random)}
+	if b == narrow {
+		c.nodes = oneOf(random, 1, 1, 1, 2, 3, 3)
+	}
 	if c.nodes == 1 {
 		c.disks++
 	}
 	c.policy = oneOf(random, append(c.policies(), "copies=1")...)
-	if random.IntN(3) > 0 {
+	if !oneIn(3) {
 		c.policy = policyAuto
 	}
 	if c.policy == policyAuto && c.nodes == 1 {
 		c.disks = oneOf(random, 3, 4, 4, 5, 6)
 	}
-	if c.nodes == 3 && c.disks == 2 && random.IntN(5) == 0 {
+	if c.nodes == 3 && c.disks == 2 && oneIn(5) {
 		c.filled = 50
 	}
-	if random.IntN(3) == 0 {
+	if oneIn(3) {
 		c.versions = c.drawPolicy(random)
 	}
-	c.pooled = c.allowsPools() && random.IntN(3) == 0
-	c.compressed = random.IntN(2) == 0
-	c.zoned = c.nodes >= zoneCount && random.IntN(6) == 0
+	c.pooled = c.allowsPools() && oneIn(3)
+	c.zoned = c.nodes >= zoneCount && oneIn(6)
+	c.cold = !oneIn(5)
+	c.aged = c.cold && oneIn(4)
+	c.feed = oneIn(5)
+	c.undo = oneIn(4)
+	c.compressed = oneIn(2)
+	c.extents = c.filled == 0 && oneIn(3)
+	c.medium = c.filled == 0 && oneIn(3)
+	c.parts = c.filled == 0 && oneIn(3)
+	c.ranges = oneIn(2)
+	c.locked = oneIn(5)
+	c.expiring = oneIn(5)
+	c.unfinalized = oneIn(5)
 	return c
 }
 
@@ -104,14 +148,43 @@ func (c shape) policies() []string {
 	return all
 }
 
-// drawKinds returns the checks, and a half, a quarter or three of the kinds of faults, each as often as its weight says.
-func drawKinds(random *rand.Rand, c shape) (urn []stepKind) {
-	needPeers := []string{nemesisPartition, nemesisLossy, "clock", nemesisTruncate, nemesisRollback, nemesisLose, nemesisJoin, nemesisMaintenance, nemesisPrimary, "absence",
-		"isolate", kindSplit, "lasting"}
+// allows reports whether a kind of step can ever apply.
+func (c shape) allows(kind string) bool {
+	switch kind {
+	case nemesisPartition, nemesisLossy, "clock", nemesisTruncate, nemesisRollback, nemesisLose, nemesisJoin, nemesisMaintenance, nemesisPrimary, "absence", "isolate":
+		return c.nodes > 1
+	case "lasting":
+		return c.nodes >= 3
+	case kindSplit:
+		return c.nodes >= 4
+	case "pool":
+		return c.allowsPools()
+	case nemesisUnplugRot:
+		return c.nodes == 1
+	case "add-cold", "delete-cold", "age", kindCrashAtMark, kindFailAtMark:
+		return c.cold
+	case "snapshot", "ransack", "restore-snapshot":
+		return c.undo
+	case "put-extents":
+		return c.extents
+	case "put-medium":
+		return c.medium
+	case "put-parts":
+		return c.parts
+	case "try-locks":
+		return c.locked
+	case "expire":
+		return c.expiring
+	}
+	return true
+}
+
+// drawKinds returns the checks and some kinds of faults, each as often as its weight says. At least half are faults.
+func drawKinds(random *rand.Rand, c shape, b breadth) []stepKind {
 	var checks, faults []stepKind
 	for _, k := range stepKinds() {
 		switch {
-		case k.weight == 0, c.nodes == 1 && slices.Contains(needPeers, k.name):
+		case k.weight == 0 || !c.allows(k.name):
 		case k.class == classCheck:
 			checks = append(checks, k)
 		default:
@@ -119,11 +192,24 @@ func drawKinds(random *rand.Rand, c shape) (urn []stepKind) {
 		}
 	}
 	random.Shuffle(len(faults), func(i, j int) { faults[i], faults[j] = faults[j], faults[i] })
-	faults = faults[:oneOf(random, len(faults)/2, len(faults)/2, len(faults)/4, 3)]
-	if c.policy == policyAuto && random.IntN(2) == 0 { // these change its code
+	if b == narrow {
+		faults = faults[:oneOf(random, 2, 3)]
+	} else {
+		faults = faults[:len(faults)/oneOf(random, 2, 2, 4)]
+	}
+	if b != narrow && c.policy == policyAuto && random.IntN(2) == 0 { // these change its code
 		faults = append(faults, *kindNamed("attach"), *kindNamed("drain"), *kindNamed(nemesisJoin))
 	}
-	for _, k := range slices.Concat(checks, faults) {
+	if c.cold && random.IntN(4) == 0 {
+		faults[0] = *kindNamed(oneOf(random, kindCrashAtMark, kindFailAtMark))
+	}
+	checks = byWeight(checks)
+	faults = byWeight(faults)
+	return slices.Concat(checks, slices.Repeat(faults, 1+len(checks)/len(faults)))
+}
+
+func byWeight(kinds []stepKind) (urn []stepKind) {
+	for _, k := range kinds {
 		urn = append(urn, slices.Repeat([]stepKind{k}, k.weight)...)
 	}
 	return urn
@@ -133,4 +219,29 @@ func drawKinds(random *rand.Rand, c shape) (urn []stepKind) {
 func drawPause(random *rand.Rand) time.Duration {
 	longest := oneOf(random, 1, 1, 1, 1, 10, 10, 50, 50, 200, 500, 1000, 4000)
 	return time.Duration(random.IntN(longest)) * time.Millisecond
+}
+
+func TestSimulationDrawsEveryFaultAndPairOfFeatures(t *testing.T) {
+	var entries []played
+	for seed := range uint64(1500) {
+		s := drawSchedule(seed)
+		read, err := parseSchedule(s.String())
+		if err != nil || read.shape != s.shape || !slices.Equal(read.steps, s.steps) {
+			t.Fatalf("got the error %v and\n%vfrom\n%v", err, read, s)
+		}
+		entry := played{Features: s.shape.features(), Fired: map[string]int{}}
+		for _, a := range s.steps {
+			entry.Fired[a.kind]++
+		}
+		entries = append(entries, entry)
+	}
+	_, kinds, pairs := unreached(entries)
+	for _, kind := range kinds {
+		if kindNamed(kind).class != classCheck {
+			t.Errorf("no seed has the fault %q", kind)
+		}
+	}
+	if len(pairs) > 0 {
+		t.Errorf("no seed has the pairs %v of the features %v", pairs, slices.Sorted(maps.Keys(shape{}.switches())))
+	}
 }

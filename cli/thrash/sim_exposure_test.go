@@ -208,7 +208,7 @@ func (e *exposure) hidden(s *server, disks ...*bay) {
 	}
 	e.destroyed()
 	e.world.checker.disturb(s)
-	e.world.checker.deceive()
+	e.world.checker.deceive(s)
 	e.damaged = append(e.damaged, s)
 }
 

@@ -3,7 +3,6 @@
 package thrash
 
 import (
-	"context"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
@@ -14,21 +13,11 @@ import (
 
 // addExpiry lets objects expire at an age that only a wrong clock can claim.
 func (w *world) addExpiry() {
-	const rule = "<LifecycleConfiguration><Rule><ID>old</ID><Status>Enabled</Status><Filter></Filter>" +
-		"<Expiration><Days>200</Days></Expiration></Rule></LifecycleConfiguration>"
-	w.await("the bucket gets a lifecycle rule", formMax, func() error {
-		_, err := w.send(&call{method: http.MethodPut, path: "/" + w.bucket, query: "lifecycle=", body: []byte(rule)})
-		return err
-	})
+	w.setLifecycle(w.bucket, "<Rule><ID>old</ID><Status>Enabled</Status><Filter></Filter><Expiration><Days>200</Days></Expiration></Rule>")
 }
 
 func (w *world) followFeed() {
-	w.await("the change feed is turned on", formMax, func() error {
-		return w.admin.do(func(ctx context.Context, c *api.Client) error {
-			_, err := c.ChangeBucket(ctx, w.bucket, api.BucketChange{Feed: new(true)})
-			return err
-		})
-	})
+	w.changeBucket("the change feed is turned on", w.bucket, api.BucketChange{Feed: new(true)})
 	w.feed = &follower{run: w.run, random: rand.New(rand.NewPCG(w.Seed, 0xfeed)), mirror: map[string]Entry{}}
 }
 

@@ -21,7 +21,7 @@ func (f *fault) outgrownSnapshot() *snapshot {
 	s.writeOverTicks()
 	f.exposure.destroyed()
 	f.checker.disturb(f.server)
-	f.checker.deceive()
+	f.checker.deceive(f.server)
 	return s
 }
 

@@ -194,7 +194,9 @@ func unreached(entries []played) (marks, faults, pairs []string) {
 			had[pair] = true
 		}
 	}
-	pairs = slices.DeleteFunc(pairsOf(slices.Collect(maps.Keys(shape{}.switches()))), func(pair string) bool { return had[pair] })
+	pairs = slices.DeleteFunc(pairsOf(slices.Collect(maps.Keys(shape{}.switches()))), func(pair string) bool {
+		return had[pair] || slices.Contains(exclusivePairs(), pair)
+	})
 	return marks, faults, pairs
 }
 

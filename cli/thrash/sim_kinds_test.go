@@ -15,7 +15,7 @@ const (
 type stepKind struct {
 	name   string
 	class  stepClass
-	weight int
+	weight int  // 0: a seed has it only by a rule of its own, such as that of a trial
 	lasts  bool // until its "end"
 	// begin reports false if the step does not apply now, and has changed nothing then.
 	begin func(*fault) bool
@@ -25,16 +25,22 @@ const kindSplit = "split"
 
 func stepKinds() []stepKind {
 	return []stepKind{
-		{"write", classCheck, 6, false, (*fault).write},
+		{"write", classCheck, 4, false, (*fault).write},
 		{"read", classCheck, 2, false, (*fault).read},
 		{"recover", classCheck, 1, false, (*fault).recover},
 		{"add-cold", classCheck, 3, false, (*fault).addCold},
 		{"delete-cold", classCheck, 3, false, (*fault).deleteCold},
 		{"age", classCheck, 1, false, (*fault).age},
 		{"encryption", classCheck, 1, false, (*fault).switchEncryption},
-		{"snapshot", classCheck, 0, false, (*fault).snapshotBucket},
-		{"ransack", classCheck, 0, false, (*fault).ransack},
-		{"restore-snapshot", classCheck, 0, false, (*fault).restoreSnapshot},
+		{"snapshot", classCheck, 2, false, (*fault).snapshotBucket},
+		{"ransack", classCheck, 1, false, (*fault).ransack},
+		{"restore-snapshot", classCheck, 1, false, (*fault).restoreSnapshot},
+		{"put-extents", classCheck, 5, false, (*fault).putExtents},
+		{"put-medium", classCheck, 5, false, (*fault).putMedium},
+		{"put-parts", classCheck, 5, false, (*fault).putParts},
+		{"try-locks", classCheck, 4, false, (*fault).tryLocks},
+		{"expire", classCheck, 4, false, (*fault).expire},
+		{kindFinalize, classCheck, 0, false, (*fault).finalize},
 		{"cross", classCheck, 0, false, (*fault).cross},
 		{"uploads", classCheck, 0, true, (*fault).keepUploading},
 		{"round-trips", classCheck, 0, false, (*fault).countRoundTrips},
@@ -52,7 +58,7 @@ func stepKinds() []stepKind {
 		{nemesisKill, classNode, 3, true, (*fault).kill},
 		{"power", classNode, 5, true, (*fault).cutPower},
 		{"reboot", classNode, 4, false, (*fault).reboot},
-		{"crash-at-mark", classNode, 0, false, (*fault).crashAtMark},
+		{kindCrashAtMark, classNode, 4, true, (*fault).crashAtMark},
 		{"blackout", classNode, 2, false, (*fault).blackout},
 		{"days", classNode, 1, false, (*fault).passDays},
 		{"absence", classNode, 1, true, (*fault).stayAway},
@@ -85,6 +91,7 @@ func stepKinds() []stepKind {
 		{"wear-out", classDisk, 0, false, (*fault).wearOut},
 		{"fail-write", classDisk, 3, true, (*fault).failWrite},
 		{"fail-sync", classDisk, 3, true, (*fault).failSync},
+		{kindFailAtMark, classDisk, 4, true, (*fault).failAtMark},
 		{nemesisDamage, classDisk, 2, true, (*fault).damage},
 		{nemesisTruncate, classDisk, 5, true, (*fault).truncate},
 		{nemesisRevert, classDisk, 4, true, (*fault).revert},
@@ -107,6 +114,7 @@ func stepKinds() []stepKind {
 		{"outlive-peers", classNode, 0, false, (*fault).outlivePeers},
 		{"restore-export", classNode, 0, false, (*fault).restoreExport},
 		{"trial-restore", classNode, 0, false, (*fault).startTrial},
+		{kindLiveCopy, classNode, 0, false, (*fault).copyLive},
 		{nemesisMaintenance, classNode, 2, true, (*fault).maintain},
 		{nemesisPrimary, classNode, 1, false, (*fault).movePrimary},
 		{nemesisPolicy, classNode, 3, false, (*fault).changePolicy},

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 )
 
@@ -45,20 +46,25 @@ func (n versionName) query() string {
 }
 
 func (b *objectLog) call(method string, name versionName) *call {
-	return &call{method: method, path: "/" + b.bucket + "/" + name.key, query: name.query()}
+	k := &call{method: method, path: "/" + b.bucket + "/" + name.key, query: name.query()}
+	if b.bucket == lockedBucket && method == http.MethodDelete {
+		k.header = map[string]string{"X-Amz-Bypass-Governance-Retention": "true"}
+	}
+	return k
 }
 
 // objectLogs returns those that the scenario has.
-func (w *world) objectLogs() []*objectLog { return except([]*objectLog{w.versions, w.cold}, nil) }
+func (w *world) objectLogs() []*objectLog {
+	all := except([]*objectLog{w.versions, w.cold, w.locked, w.expiring}, nil)
+	if w.large != nil {
+		all = append(all, &w.large.objectLog)
+	}
+	return all
+}
 
 func (w *world) createVersionsBucket() {
 	w.createBucket(versionsBucket, w.shape.versions)
-	w.await("versioning is enabled", formMax, func() error {
-		return w.admin.do(func(ctx context.Context, c *api.Client) error {
-			_, err := c.ChangeBucket(ctx, versionsBucket, api.BucketChange{Versioning: new("enabled")})
-			return err
-		})
-	})
+	w.changeBucket("versioning is enabled", versionsBucket, api.BucketChange{Versioning: new("enabled")})
 }
 
 // changeVersion adds or deletes an encrypted version of one of a few keys.
@@ -78,21 +84,34 @@ func (b *objectLog) with(states ...presence) []*loggedObject {
 	return slices.DeleteFunc(slices.Clone(b.all), func(o *loggedObject) bool { return !slices.Contains(states, o.is) })
 }
 
-func (b *objectLog) put(ctx context.Context, prober *worker, key string, size int64, header map[string]string) {
+// nextValue returns a new value, and names it in the headers of its request.
+func nextValue(prober *worker, key string, size int64, header map[string]string) Value {
 	prober.sequence++
 	value := Value{Run: prober.number, ID: ID{uint32(prober.id), prober.sequence}, Key: key, Size: size}
 	header["X-Amz-Meta-"+metaName] = value.String()
+	return value
+}
+
+func (b *objectLog) put(ctx context.Context, prober *worker, key string, size int64, header map[string]string) {
+	value := nextValue(prober, key, size, header)
 	r, err := prober.client.do(ctx, prober.pickNode(), &call{method: http.MethodPut, path: "/" + b.bucket + "/" + key, body: value.Bytes(), header: header})
-	if err != nil || r.status != http.StatusOK {
-		return
+	if err == nil && r.status == http.StatusOK {
+		b.add(value, r)
 	}
-	name := versionName{key, nullVersion}
+}
+
+// add logs an object by the reply that has acknowledged it.
+func (b *objectLog) add(value Value, r *reply) {
+	o := &loggedObject{name: versionName{value.Key, nullVersion}, value: value, acknowledged: b.world.now(), is: there}
+	if isDue(value.Key) {
+		o.is = either
+	}
 	if id := r.header.Get("X-Amz-Version-Id"); id != "" {
-		name.id = id
+		o.name.id = id
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.all = append(b.all, &loggedObject{name: name, value: value, acknowledged: prober.now(), is: there})
+	b.all = append(b.all, o)
 }
 
 func (b *objectLog) remove(ctx context.Context, prober *worker, o *loggedObject) {
@@ -167,6 +186,11 @@ func (b *objectLog) check() error {
 		}
 		if !bytes.Equal(r.body, o.value.Bytes()) {
 			wrong(WrongBytes, o)
+		}
+		if b.world.shape.ranges && o.value.Size > ais.BlockSize {
+			if err := b.checkRange(o); err != nil {
+				return err
+			}
 		}
 	}
 	return nil

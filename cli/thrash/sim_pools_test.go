@@ -24,8 +24,6 @@ import (
 	"github.com/ais/ais/xact"
 )
 
-const pooledSuffix = " pooled"
-
 // allowsPools reports whether one main disk on each node is enough for all policies and for the data.
 func (c shape) allowsPools() bool { return c.nodes >= 3 && c.filled == 0 }
 

@@ -9,9 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ais/ais/cmap/invariant"
 	"github.com/ais/ais/internal/flow"
-	"github.com/ais/ais/test/simulated"
 )
 
 // The steps in this file aim at moments that last too briefly for the other steps to hit them.
@@ -33,9 +31,7 @@ func (f *fault) cross() bool {
 			if s.process == nil {
 				continue
 			}
-			f.crossClients++
-			client := newWorker(f.run, 100+f.crossClients)
-			client.client = f.hasty[0].client
+			client := f.newClient()
 			writes := f.reachable(s) || place%2 == 1 // too many writes without an answer close a key
 			clients.Go(func() { f.crossAt(ctx, client, s.index, hotKeys+place, writes) })
 		}
@@ -66,9 +62,7 @@ func (f *fault) keepUploading() bool {
 	ctx, cancel := context.WithCancel(f.ctx)
 	var running sync.WaitGroup
 	for range clients {
-		f.crossClients++
-		client := newWorker(f.run, 100+f.crossClients)
-		client.client = f.hasty[0].client
+		client := f.newClient()
 		running.Go(func() {
 			for flow.Sleep(ctx, rand.N(pauseMax)) == nil {
 				f.uploadOnce(ctx, client)
@@ -90,47 +84,4 @@ func (w *world) uploadOnce(ctx context.Context, client *worker) {
 	h := w.names.pick(client.random, true)
 	defer h.release()
 	client.multipart(retries, h)
-}
-
-// markTrap pauses a process at its next mark of one kind.
-type markTrap struct {
-	server  *server
-	process *simulated.Process
-	step    invariant.Step
-	sprung  chan struct{}
-}
-
-// springs reports whether a mark is the awaited one. A nil trap awaits none.
-func (t *markTrap) springs(s *server, step invariant.Step) bool {
-	if t == nil || t.server != s || t.step != step {
-		return false
-	}
-	t.process.Pause()
-	close(t.sprung)
-	return true
-}
-
-func (c *diskChecker) setTrap(t *markTrap) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.trap = t
-}
-
-// crashAtMark cuts the power just after the node has removed something, as the variant says. The checker does not read
-// the index, so only a start shows whether that was flushed in time.
-func (f *fault) crashAtMark() bool {
-	if f.cold == nil || f.server.process == nil || !f.takeAway(processOf{f.server}) {
-		return false
-	}
-	steps := []invariant.Step{invariant.VolumeRemoved, invariant.ShardReleased, invariant.ShardFreed}
-	trap := &markTrap{server: f.server, process: f.server.process, step: steps[f.action.variant%len(steps)], sprung: make(chan struct{})}
-	f.addCold()
-	f.changeKeys(f.action.variant, simulatedKeys/2)
-	f.checker.setTrap(trap)
-	defer f.checker.setTrap(nil)
-	f.deleteCold()
-	flow.Pause(f.ctx, 5*time.Second, trap.sprung)
-	f.server.cutPower()
-	f.server.start()
-	return true
 }

@@ -99,6 +99,7 @@ func (d *diskReader) refreshFolder(folder, suffix string, read func(name string,
 	for name, content := range now {
 		if content != before[name] && strings.HasSuffix(name, suffix) {
 			d.files[name] = read(name, content, d.files[name])
+			d.catalog.noteHolder(d.files[name], d.server)
 		}
 	}
 }
@@ -257,6 +258,9 @@ func (d *diskReader) readPayload(r *storedRecord, payload []byte) {
 type catalog struct {
 	slots map[string]ais.Slot         // by name
 	heads map[shardPlace]storedRecord // for the repaired location lists, which have none
+
+	holders map[ais.VolumeID][]*server // that have ever had each shard intact
+	freed   map[ais.SetID]bool         // by some holder
 }
 
 type shardPlace struct {
@@ -265,7 +269,14 @@ type shardPlace struct {
 }
 
 func newCatalog() *catalog {
-	return &catalog{slots: map[string]ais.Slot{}, heads: map[shardPlace]storedRecord{}}
+	return &catalog{slots: map[string]ais.Slot{}, heads: map[shardPlace]storedRecord{},
+		holders: map[ais.VolumeID][]*server{}, freed: map[ais.SetID]bool{}}
+}
+
+func (c *catalog) noteHolder(f *storedFile, s *server) {
+	if f.intact && !slices.Contains(c.holders[f.shard], s) {
+		c.holders[f.shard] = append(c.holders[f.shard], s)
+	}
 }
 
 func (c *catalog) recordOf(head *format.Record, in ais.VolumeID) storedRecord {

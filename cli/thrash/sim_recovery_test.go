@@ -14,6 +14,7 @@ import (
 	"time"
 
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/flow"
 )
 
 // recoverMax covers the longest delay of a node's return, and the rest of a job that has failed.
@@ -85,15 +86,16 @@ func (w *world) inService(s *server, n api.Node) (err error) {
 		err = fmt.Errorf("%s is %s: %s", s.name(), n.State, n.Why)
 	}
 	for _, b := range s.bays {
-		serves := func(m api.Mountpath) bool {
-			return m.Path == b.Dir() && m.State == api.StateEnabled && m.Error == "" && m.Pool == b.pool()
-		}
-		if !slices.ContainsFunc(n.Mountpaths, serves) {
+		if !slices.ContainsFunc(n.Mountpaths, b.servesAs) {
 			w.admin.putInService(s, b)
 			err = fmt.Errorf("%s%s does not serve", s.name(), b.Dir())
 		}
 	}
 	return err
+}
+
+func (b *bay) servesAs(m api.Mountpath) bool {
+	return m.Path == b.Dir() && m.State == api.StateEnabled && m.Error == "" && m.Pool == b.pool()
 }
 
 func (w *world) repaired() error {
@@ -128,17 +130,17 @@ func describeUsage(nodes []api.Node) (text string) {
 func (w *world) checkRedundancy() {
 	w.await("the shares return", recoverMax, w.sharesRestored)
 	w.await("the conversions end", recoverMax, w.converted)
-	w.await("the deep audit passes", recoverMax, func() error {
-		return w.admin.doWithin(time.Minute, func(ctx context.Context, c *api.Client) error {
-			audit, err := c.Audit(ctx, true)
-			if err == nil && !audit.Proven {
-				err = fmt.Errorf("%+v", audit.Findings)
-			}
-			return err
-		})
-	})
+	w.await("the deep audit passes", recoverMax, func() error { return w.admin.doWithin(time.Minute, auditDeeply) })
 	w.checker.checkAllInSync(true)
 	w.say("the audit has passed")
+}
+
+func auditDeeply(ctx context.Context, c *api.Client) error {
+	audit, err := c.Audit(ctx, true)
+	if err == nil && !audit.Proven {
+		err = fmt.Errorf("%+v", audit.Findings)
+	}
+	return err
 }
 
 func (w *world) converted() error {
@@ -165,7 +167,25 @@ func (w *world) checkGarbage() {
 		s.kill()
 		s.start()
 	}
+	if w.shape.allowsLiveCopy() {
+		w.outwaitKeptFiles()
+	}
 	w.await("the deleted values leave the disks", recoverMax, w.valuesGone)
+}
+
+// outwaitKeptFiles gives a sole node the time to empty files, and switches it off for as long as it keeps those. It does
+// so repeatedly, because one wait may have to end before another begins.
+func (w *world) outwaitKeptFiles() {
+	for range 3 {
+		w.wait(5 * time.Second)
+		if w.valuesGone() == nil {
+			return
+		}
+		w.servers[0].shutDown()
+		w.processes.Wait()
+		must(flow.Sleep(w.ctx, copyTimeOver))
+		w.servers[0].start()
+	}
 }
 
 // valuesGone allows for the few that lie in volumes with too little garbage for a vacuum.
@@ -197,7 +217,7 @@ func (w *world) spaceReturned() error {
 			return fmt.Errorf("node %s has %d shards; the disks have %v", n.ID, n.Shards.Shards, w.shardFiles())
 		}
 		for _, m := range n.Mountpaths {
-			if m.Used > emptyBytes {
+			if m.Used-m.WaitingBytes > emptyBytes {
 				return fmt.Errorf("node %s uses %d bytes of %s", n.ID, m.Used, m.Path)
 			}
 		}
@@ -216,8 +236,8 @@ func (w *world) shardFiles() (files []string) {
 	return files
 }
 
-func (w *world) deleteEverything() error {
-	r, err := w.send(&call{method: http.MethodGet, path: "/" + w.bucket, query: "uploads="})
+func (w *world) abortUploads(bucket string) error {
+	r, err := w.send(&call{method: http.MethodGet, path: "/" + bucket, query: "uploads="})
 	if err != nil {
 		return err
 	}
@@ -228,24 +248,33 @@ func (w *world) deleteEverything() error {
 		}
 	}
 	must(xml.Unmarshal(r.body, &open))
-	remove := func(bucket, key, query string) {
-		_, failure := w.send(&call{method: http.MethodDelete, path: "/" + bucket + "/" + key, query: query})
+	for _, u := range open.Upload {
+		_, failure := w.send(&call{method: http.MethodDelete, path: "/" + bucket + "/" + u.Key, query: "uploadId=" + url.QueryEscape(u.ID)})
 		err = cmp.Or(err, failure)
 	}
-	for _, u := range open.Upload {
-		remove(w.bucket, u.Key, "uploadId="+url.QueryEscape(u.ID))
+	return err
+}
+
+func (w *world) deleteEverything() error {
+	err := w.abortUploads(w.bucket)
+	if w.large != nil {
+		err = cmp.Or(err, w.abortUploads(largeBucket))
+	}
+	send := func(k *call) {
+		_, failure := w.send(k)
+		err = cmp.Or(err, failure)
 	}
 	for name := range w.names.every() {
-		remove(w.bucket, name, "")
+		send(&call{method: http.MethodDelete, path: "/" + w.bucket + "/" + name})
 	}
 	for i := range w.bulkObjects {
-		remove(bulkBucket, fmt.Sprint(i), "")
+		send(&call{method: http.MethodDelete, path: fmt.Sprint("/", bulkBucket, "/", i)})
 	}
 	for _, log := range w.objectLogs() {
 		versions, failure := log.list()
 		err = cmp.Or(err, failure)
 		for v := range versions {
-			remove(log.bucket, v.key, v.query())
+			send(log.call(http.MethodDelete, v))
 		}
 	}
 	return err

@@ -124,7 +124,7 @@ func (c *diskChecker) checkAccepted(n *nodeState, e invariant.Event) error {
 // disks as the policy asks for.
 func (c *diskChecker) checkAcknowledged(e invariant.Event) error {
 	beganUnharmed := c.unharmed() || c.harmedAt.Less(e.Entry.Modified)
-	if !c.undeceived() || !beganUnharmed || e.Map.Version() < c.nodes.newest {
+	if e.Map.Version() < c.nodes.newest {
 		return nil
 	}
 	group := e.Map.Group(e.Slot, e.Copies)
@@ -134,6 +134,10 @@ func (c *diskChecker) checkAcknowledged(e invariant.Event) error {
 		n := c.nodes.byID[id]
 		if n == nil { // its target is still opening
 			return nil
+		}
+		if time.Now().Before(c.deceivedUntil(n.server)) || !beganUnharmed && c.touched(n.server) {
+			allDisksServe = false
+			continue
 		}
 		found, err := c.countCopies(n.server, e.Entry)
 		if err != nil {

@@ -31,6 +31,14 @@ func (w *world) sendSteadily(ctx context.Context, id int) {
 	}
 }
 
+// newClient returns one more hasty client.
+func (w *world) newClient() *worker {
+	w.moreClients++
+	client := newWorker(w.run, 100+w.moreClients)
+	client.client = w.hasty[0].client
+	return client
+}
+
 // pauseClients waits for the requests of the steady clients, and keeps them from sending more until resume.
 func (w *world) pauseClients() (resume func()) {
 	if w.paused {

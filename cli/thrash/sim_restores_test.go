@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"net"
 	"net/netip"
 	"testing/synctest"
 	"time"
@@ -69,6 +68,9 @@ func silentOn(p *simulated.Process) node.Surroundings {
 	return node.Surroundings{Machine: p.Machine(), Log: slog.New(slog.DiscardHandler), Announce: io.Discard, Version: "simulated"}
 }
 
+// trialAddress is that of the public port of a copy of the server.
+func (s *server) trialAddress() string { return fmt.Sprint(trialHost, ":", s.port) }
+
 // startTrial runs a marked copy of a node on another host while the original reboots. The copy must send the cluster nothing.
 func (f *fault) startTrial() bool {
 	f.recoverAll()
@@ -82,9 +84,7 @@ func (f *fault) startTrial() bool {
 		host.Plug(copied)
 	}
 
-	_, port, err := net.SplitHostPort(s.public())
-	must(err)
-	config := s.configAt(net.JoinHostPort(trialHost, port), nil)
+	config := s.configAt(s.trialAddress(), nil)
 	process := host.Start(f.ctx)
 	must(node.MarkRestored(stateDir, silentOn(process)))
 	exited := make(chan error, 1)

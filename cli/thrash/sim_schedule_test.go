@@ -32,12 +32,43 @@ type shape struct {
 	undo       bool   // it has a bucket with undo and snapshots
 	zoned      bool   // its nodes are in three zones
 	compressed bool   // its buckets are
+
+	extents     bool   // clients store objects of several extents
+	medium      bool   // and objects of 256 KiB to 4 MiB at the same moment
+	parts       bool   // and objects in several parts
+	ranges      bool   // the checks read ranges from anywhere
+	locked      bool   // it has a bucket with object lock
+	expiring    bool   // and one whose objects are due to expire
+	unfinalized bool   // it begins at the level of the previous release
+	settings    string // " NAME=VALUE" for each of drawnSettings that has not its usual value
+}
+
+// flags returns the features that a word in the first line of a schedule turns on.
+func (c *shape) flags() map[string]*bool {
+	return map[string]*bool{"pooled": &c.pooled, "cold": &c.cold, "aged": &c.aged, "undo": &c.undo, "zoned": &c.zoned, "compressed": &c.compressed,
+		"extents": &c.extents, "medium": &c.medium, "parts": &c.parts, "ranges": &c.ranges, "locked": &c.locked, "expiring": &c.expiring,
+		"unfinalized": &c.unfinalized}
 }
 
 // switches says which features a scenario has, by the names in the report of a search.
 func (c shape) switches() map[string]bool {
-	return map[string]bool{"auto": c.policy == policyAuto, "sole": c.nodes == 1, "versions": c.versions != "none", "filled": c.filled > 0,
-		"feed": c.feed, "pooled": c.pooled, "undo": c.undo, "zoned": c.zoned, "compressed": c.compressed}
+	all := map[string]bool{"auto": c.policy == policyAuto, "sole": c.nodes == 1, "versions": c.versions != "none", "filled": c.filled > 0,
+		"feed": c.feed, "kept": c.keepsFiles()}
+	for name, on := range c.flags() {
+		all[name] = *on
+	}
+	for _, s := range drawnSettings() {
+		if s.name != copyTime {
+			all[s.name] = c.setting(s.name) != byDefault
+		}
+	}
+	return all
+}
+
+// exclusivePairs are those that no seed draws together.
+func exclusivePairs() []string {
+	return []string{"filled+sole", "pooled+sole", "sole+zoned", "filled+kept", "kept+pooled", "kept+zoned", // they need several nodes
+		"filled+pooled", "extents+filled", "filled+medium", "filled+parts"} // they need the room
 }
 
 func (c shape) features() []string {
@@ -61,8 +92,6 @@ const (
 	kindEnd      = "end"
 
 	policyAuto = "auto"
-
-	compressedSuffix = " compressed"
 )
 
 func (a action) String() string {
@@ -75,25 +104,13 @@ func (a action) String() string {
 func (s schedule) String() string {
 	c := s.shape
 	text := fmt.Sprintf(shapeFormat, c.seed, c.nodes, c.disks, c.policy, c.versions, c.outAfter, c.filled, c.feed)
-	if c.pooled {
-		text += pooledSuffix
+	flags := c.flags()
+	for _, name := range sortedKeys(flags) {
+		if *flags[name] {
+			text += " " + name
+		}
 	}
-	if c.cold {
-		text += coldSuffix
-	}
-	if c.aged {
-		text += agedSuffix
-	}
-	if c.undo {
-		text += undoSuffix
-	}
-	if c.zoned {
-		text += zonedSuffix
-	}
-	if c.compressed {
-		text += compressedSuffix
-	}
-	text += "\n"
+	text += c.settings + "\n"
 	for _, a := range s.steps {
 		text += a.String() + "\n"
 	}
@@ -125,12 +142,19 @@ func parseSchedule(text string) (s schedule, err error) {
 }
 
 func parseShape(line string) (c shape, err error) {
-	line, c.compressed = strings.CutSuffix(line, compressedSuffix)
-	line, c.zoned = strings.CutSuffix(line, zonedSuffix)
-	line, c.undo = strings.CutSuffix(line, undoSuffix)
-	line, c.aged = strings.CutSuffix(line, agedSuffix)
-	line, c.cold = strings.CutSuffix(line, coldSuffix)
-	line, c.pooled = strings.CutSuffix(line, pooledSuffix)
+	words := strings.Fields(line)
+	fixed := min(len(strings.Fields(shapeFormat)), len(words))
+	for _, word := range words[fixed:] {
+		name, _, hasValue := strings.Cut(word, "=")
+		switch {
+		case c.flags()[word] != nil:
+			*c.flags()[word] = true
+		case hasValue && c.setting(name) != "":
+			c.settings += " " + word
+		default:
+			return c, fmt.Errorf("%q is no feature or setting of a scenario", word)
+		}
+	}
 	_, err = fmt.Sscanf(line, shapeFormat, &c.seed, &c.nodes, &c.disks, &c.policy, &c.versions, &c.outAfter, &c.filled, &c.feed)
 	if err == nil && (c.nodes < 1 || c.nodes > nodesMax-2 || c.disks < 1) {
 		err = fmt.Errorf("want 1 to %d nodes with at least one disk", nodesMax-2)

@@ -34,8 +34,9 @@ type server struct {
 	frozen    *simulated.Process // a blackout ends it, and the next process runs
 	stop      context.CancelFunc // SIGTERM
 	exited    chan error
-	leaving   bool // it is to be decommissioned
-	dismissed bool // the cluster may have accepted that
+	level     uint32 // that it announces; 0: the newest
+	leaving   bool   // it is to be decommissioned
+	dismissed bool   // the cluster may have accepted that
 }
 
 // bay is a mount point with the disk that belongs there.
@@ -122,7 +123,7 @@ func (s *server) start() {
 	s.stop = stop
 	s.exited = exited
 	config := s.config()
-	surroundings := node.Surroundings{Machine: s.process.Machine(), Log: s.world.logger(s.process.Context(), s), Announce: io.Discard, Version: "simulated"}
+	surroundings := node.Surroundings{Machine: s.process.Machine(), Log: s.world.logger(s.process.Context(), s), Announce: io.Discard, Version: "simulated", Level: s.level}
 	s.world.processes.Go(func() { exited <- node.Run(ctx, config, surroundings) })
 }
 

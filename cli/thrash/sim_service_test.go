@@ -17,21 +17,9 @@ func (w *world) checkContent() { w.checkServiceSince(time.Now()) }
 
 // checkServiceSince requires all that within serviceMax of some moment.
 func (w *world) checkServiceSince(began time.Time) {
-	require := func(what string, condition func() error) {
-		left := max(serviceMax-time.Since(began), 0)
-		w.await(what, left.Round(time.Second), func() error {
-			w.preferReadyNode()
-			return condition()
-		})
-	}
-	unread := w.names.every()
-	require("every key can be read", func() error { return w.readKeys(w.probers, unread) })
-	require("the bucket can be listed", func() error {
-		_, err := w.listKeys()
-		return err
-	})
+	w.checkKeysSince(began)
 	if !w.outOfRoom() {
-		require("writes succeed", func() error {
+		w.requireSince(began, "writes succeed", func() error {
 			err := w.tryWrites()
 			if err != nil && strings.Contains(err.Error(), "disks for a write") && w.keptOnOneDisk() {
 				return nil
@@ -42,12 +30,39 @@ func (w *world) checkServiceSince(began time.Time) {
 			return err
 		})
 	}
+	w.checkObjectsSince(began)
+}
+
+// checkReadsSince leaves out the writes.
+func (w *world) checkReadsSince(began time.Time) {
+	w.checkKeysSince(began)
+	w.checkObjectsSince(began)
+}
+
+func (w *world) checkKeysSince(began time.Time) {
+	unread := w.names.every()
+	w.requireSince(began, "every key can be read", func() error { return w.readKeys(w.probers, unread) })
+	w.requireSince(began, "the bucket can be listed", func() error {
+		_, err := w.listKeys()
+		return err
+	})
+}
+
+func (w *world) checkObjectsSince(began time.Time) {
 	for _, log := range w.objectLogs() {
-		require("every object in "+log.bucket+" can be read", log.check)
+		w.requireSince(began, "every object in "+log.bucket+" can be read", log.check)
 	}
 	if w.undoLog != nil {
-		require("the snapshots can be read", w.undoLog.check)
+		w.requireSince(began, "the snapshots can be read", w.undoLog.check)
 	}
+}
+
+func (w *world) requireSince(began time.Time, what string, condition func() error) {
+	left := max(serviceMax-time.Since(began), 0)
+	w.await(what, left.Round(time.Second), func() error {
+		w.preferReadyNode()
+		return condition()
+	})
 }
 
 // keptOnOneDisk reports whether writes may pause by the operator's own doing, which ok-to-stop was not asked about: one

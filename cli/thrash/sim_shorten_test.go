@@ -30,7 +30,10 @@ func shorten(search context.Context, s schedule, o order, fails func(schedule, o
 }
 
 func TestSimulationShortensAFailure(t *testing.T) {
-	long := drawSchedule(1)
+	var long schedule
+	for seed := uint64(1); len(long.steps) <= 40; seed++ {
+		long = drawSchedule(seed)
+	}
 	needed := []action{long.steps[7], long.steps[40]}
 	fails := func(s schedule, o order) bool {
 		return (int(o)+len(s.steps))%3 == 0 && slices.Contains(s.steps, needed[0]) && slices.Contains(s.steps, needed[1])

@@ -97,7 +97,7 @@ func (p *twoSites) play() {
 func (p *twoSites) found(i int) {
 	s := &simulatedSite{name: siteNames[i], subnet: fmt.Sprint("127.77.", i+1), founded: time.Now()}
 	s.world = newWorld(p.ctx, shape{seed: p.seed, nodes: p.nodes[i], disks: 1}, siteLog{p, s.name})
-	s.checker.deceive() // a site may be restored at any time
+	s.checker.deceive(nil) // a site may be restored at any time
 	s.network = p.network
 	s.progress = p.progress
 	s.fleet.subnet = s.subnet

@@ -87,7 +87,7 @@ func (s *snapshot) restore() {
 	s.exposure.beginOutage(s.fault, s.only)
 	s.exposure.destroyed()
 	s.checker.disturb(s.server)
-	s.checker.deceive()
+	s.checker.deceive(s.server)
 	if s.only != nil && !s.only.away && s.server.disksPresent() > 1 && s.oneIn(2) {
 		s.restoreWhileRunning()
 	} else {

@@ -188,8 +188,10 @@ func (f *fault) askAfterIsolation() bool {
 	f.awaitHealth()
 	other := except(f.targets(), f.server)[0]
 	f.cutOff(f.server)
+	f.holds = linksOf{f.server} // the checks then ask the other nodes
+	f.lasting = append(f.lasting, f)
 	f.checkContent()
-	f.undo()
+	f.endFault(f.action.label)
 	f.undo = nil
 
 	f.admin.turn = slices.Index(f.servers, f.server)

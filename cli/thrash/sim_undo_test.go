@@ -24,7 +24,6 @@ import (
 // versions, among others that are freed.
 
 const (
-	undoSuffix    = " undo"
 	undoBucket    = "undo"
 	undoPath      = "/v1/buckets/" + undoBucket
 	undoKeys      = 12
@@ -337,16 +336,4 @@ func (u *undoLog) empty() {
 		}
 		return err
 	})
-}
-
-// withUndo gives a drawn scenario the undo bucket, and turns some of its writes into steps on that.
-func (s schedule) withUndo() schedule {
-	s.shape.undo = true
-	kinds := []string{"write", "write", "snapshot", "snapshot", "ransack", "restore-snapshot"}
-	for i, a := range s.steps {
-		if a.kind == "write" {
-			s.steps[i].kind = kinds[a.variant%len(kinds)]
-		}
-	}
-	return s
 }

@@ -41,6 +41,7 @@ func (f *fault) awaitsAdmission() bool {
 
 func (f *fault) destroyDisk(id string) {
 	f.exposure.destroyed()
+	f.checker.disturb(f.server)
 	f.server.machine.Unplug(f.bay.Disk)
 	*f.bay = bay{Disk: simulated.NewDisk(f.bay.Dir(), diskBytes), away: true, replaces: id, capacity: f.bay.capacity}
 	f.checker.install(f.server, f.server.installed())
@@ -119,8 +120,8 @@ func (f *fault) wipeNode() bool {
 	}
 	f.exposure.beginOutage(f, nil)
 	old := f.server.nodeID()
-	f.removeServer(f.server)
 	f.exposure.destroyed()
+	f.removeServer(f.server)
 	if f.oneIn(2) {
 		f.admin.forget(old)
 	}

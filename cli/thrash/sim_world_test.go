@@ -18,6 +18,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/cmap/invariant"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/mountpath/volume"
@@ -34,37 +35,41 @@ const (
 // world is one scenario: a run of thrash whose fleet is simulated. It must live in a synctest bubble.
 type world struct {
 	*run
-	ctx          context.Context
-	shape        shape
-	network      *simulated.Network
-	servers      []*server
-	processes    sync.WaitGroup // includes those that were killed, until they have noticed
-	admin        administrator
-	exposure     exposure
-	checker      *diskChecker
-	challenger   challenger
-	tap          wiretap
-	logLevel     slog.LevelVar
-	began        time.Time
-	versions     *objectLog // nil if there is none
-	cold         *objectLog // likewise
-	undoLog      *undoLog   // likewise
-	lasting      []*fault
-	probers      []*worker // wait for their answers
-	hasty        []*worker // give up soon, so that the scenario goes on
-	paused       bool      // the steady clients are
-	brimmed      bool      // the step brim has run
-	full         bool      // it has filled the cluster
-	blind        bool      // a node may serve old values, so nothing must be read
-	stepsLeft    int       // after a violation
-	tries        int       // of all polls
-	coldBatches  int
-	bulkObjects  int
-	crossClients int
-	emptying     atomic.Bool // everything is being deleted, which the histories do not record
-	tended       time.Time
-	excused      atomic.Pointer[[]string] // keys whose last change has been destroyed
-	progress     *atomic.Int64            // counts the waits
+	ctx         context.Context
+	shape       shape
+	network     *simulated.Network
+	servers     []*server
+	processes   sync.WaitGroup // includes those that were killed, until they have noticed
+	admin       administrator
+	exposure    exposure
+	checker     *diskChecker
+	challenger  challenger
+	tap         wiretap
+	logLevel    slog.LevelVar
+	began       time.Time
+	versions    *objectLog // nil if there is none
+	cold        *objectLog // likewise
+	undoLog     *undoLog   // likewise
+	large       *largeLog  // likewise
+	locked      *objectLog // likewise
+	expiring    *objectLog // likewise
+	lasting     []*fault
+	probers     []*worker // wait for their answers
+	hasty       []*worker // give up soon, so that the scenario goes on
+	paused      bool      // the steady clients are
+	unfinalized bool      // the cluster may have the level of the previous release
+	brimmed     bool      // the step brim has run
+	full        bool      // it has filled the cluster
+	blind       bool      // a node may serve old values, so nothing must be read
+	stepsLeft   int       // after a violation
+	tries       int       // of all polls
+	coldBatches int
+	bulkObjects int
+	moreClients int
+	emptying    atomic.Bool // everything is being deleted, which the histories do not record
+	tended      time.Time
+	excused     atomic.Pointer[[]string] // keys whose last change has been destroyed
+	progress    *atomic.Int64            // counts the waits
 }
 
 func newWorld(ctx context.Context, c shape, out io.Writer) *world {
@@ -78,7 +83,7 @@ func newWorld(ctx context.Context, c shape, out io.Writer) *world {
 	r.client = newClient(r.fleet.access, r.fleet.secret, func(i int) string {
 		return fmt.Sprintf("%s.%d:%d", simulatedSubnet, i+1, r.fleet.base+i*portsPerNode)
 	})
-	w := &world{run: r, ctx: ctx, shape: c, network: simulated.NewNetwork(), began: time.Now()}
+	w := &world{run: r, ctx: ctx, shape: c, network: simulated.NewNetwork(), began: time.Now(), unfinalized: c.unfinalized}
 	w.logLevel.Set(usualLogLevel())
 	w.network.Tap(w.overhear)
 	w.admin.world = w
@@ -93,6 +98,18 @@ func newWorld(ctx context.Context, c shape, out io.Writer) *world {
 	}
 	if c.undo {
 		w.undoLog = newUndoLog(w)
+	}
+	if c.hasLargeBucket() {
+		w.large = &largeLog{objectLog: objectLog{world: w, bucket: largeBucket}}
+	}
+	if c.locked {
+		w.locked = &objectLog{world: w, bucket: lockedBucket}
+	}
+	if c.expiring {
+		w.expiring = &objectLog{world: w, bucket: expiringBucket}
+	}
+	if c.parts {
+		r.partSize = ais.PartMin
 	}
 	outside := w.network.NewHost(netip.MustParseAddr(simulatedSubnet + ".100")).Start(ctx).Machine().Network
 	r.client.http.Transport.(*http.Transport).DialContext = func(ctx context.Context, protocol, address string) (net.Conn, error) {
@@ -134,7 +151,7 @@ func (w *world) play(steps []action) {
 	w.endFaults()
 	endLoad()
 	clients.Wait()
-	for _, check := range []func(){w.awaitHealth, w.checkContent, w.checkBulk, w.checkFeed, w.checkRedundancy, w.checkPools, w.checkGarbage, w.checkWire} {
+	for _, check := range []func(){w.awaitHealth, w.checkContent, w.checkBulk, w.checkFeed, w.checkExpiry, w.checkRedundancy, w.checkPools, w.checkGarbage, w.checkWire} {
 		if !w.failed() {
 			check()
 		}
@@ -143,13 +160,19 @@ func (w *world) play(steps []action) {
 
 // found starts the cluster and creates its buckets. It waits for no more than a user would.
 func (w *world) found() {
-	w.addServer(w.shape.disks).start()
+	founder := w.addServer(w.shape.disks)
+	if w.unfinalized {
+		founder.level = feature.Automatic
+	}
+	founder.start()
 	w.wait(200 * time.Millisecond) // the client would wait a second after a refusal
 	w.await("the first node takes the settings", formMax, func() error {
-		return w.admin.configure("cluster.lease", "2s", "cluster.out_after", fmt.Sprint(w.shape.outAfter, "s"), "mountpath.probe", "1s", "feed.retention", "2400h",
-			"ec.idle", "5s", "ec.set_size", "1MiB", "ec.arrival_size", "192KiB",
-			"vacuum.copy_time", "0s") // the checkers take every file on a disk for one that its node uses
+		return w.admin.configure(append(w.shape.changedSettings(),
+			"cluster.lease", "2s", "cluster.out_after", fmt.Sprint(w.shape.outAfter, "s"), "mountpath.probe", "1s", "feed.retention", "2400h")...)
 	})
+	if w.unfinalized {
+		w.upgradeFounder()
+	}
 	for range w.shape.nodes - 1 {
 		w.addServer(w.shape.disks).start()
 	}
@@ -177,6 +200,15 @@ func (w *world) found() {
 	if w.undoLog != nil {
 		w.undoLog.create()
 	}
+	if w.large != nil {
+		w.large.create()
+	}
+	if w.locked != nil {
+		w.createLockedBucket()
+	}
+	if w.expiring != nil {
+		w.createExpiringBucket()
+	}
 }
 
 // checkFirstTolerance requires that a sole node has its redundancy from the start. It has no data that a disk could lack.
@@ -193,6 +225,9 @@ func (w *world) checkFirstTolerance() {
 
 func (w *world) createBucket(name, policy string) {
 	create := api.BucketCreate{Name: name, Policy: policy}
+	if policy == policyAuto && w.unfinalized {
+		create.Policy = "copies=2"
+	}
 	if w.shape.compressed {
 		create.Compression = ais.CompressionZstd
 	}
@@ -208,6 +243,15 @@ func (w *world) create(create api.BucketCreate) {
 	w.await("a bucket is created", formMax, func() error {
 		return w.admin.do(func(ctx context.Context, c *api.Client) error {
 			_, err := c.CreateBucket(ctx, create)
+			return err
+		})
+	})
+}
+
+func (w *world) changeBucket(what, name string, change api.BucketChange) {
+	w.await(what, formMax, func() error {
+		return w.admin.do(func(ctx context.Context, c *api.Client) error {
+			_, err := c.ChangeBucket(ctx, name, change)
 			return err
 		})
 	})
@@ -269,14 +313,17 @@ func (w *world) say(format string, args ...any) {
 
 // logger returns the log of one process, which falls silent when that is killed.
 func (w *world) logger(alive context.Context, s *server) *slog.Logger {
+	return slog.New(slog.NewMultiHandler(w.textHandler(alive, s.name()), markHandler{&nodeState{server: s, alive: alive}}))
+}
+
+func (w *world) textHandler(alive context.Context, name string) slog.Handler {
 	withoutTime := func(_ []string, a slog.Attr) slog.Attr {
 		if a.Key == slog.TimeKey {
 			return slog.Attr{}
 		}
 		return a
 	}
-	text := slog.NewTextHandler(nodeLog{w, alive, s.name()}, &slog.HandlerOptions{Level: &w.logLevel, ReplaceAttr: withoutTime})
-	return slog.New(slog.NewMultiHandler(text, markHandler{&nodeState{server: s, alive: alive}}))
+	return slog.NewTextHandler(nodeLog{w, alive, name}, &slog.HandlerOptions{Level: &w.logLevel, ReplaceAttr: withoutTime})
 }
 
 // markHandler is the slog.Handler that gets the marks and errors of one process.

@@ -9,7 +9,6 @@ import (
 )
 
 const (
-	zonedSuffix   = " zoned"
 	zoneCount     = 3
 	zoneRoundTrip = 100 * time.Millisecond
 	spreadMax     = 30 * time.Second // from the recovery of a cluster until its votes are spread

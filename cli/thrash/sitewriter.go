@@ -10,7 +10,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ais/ais"
 	"github.com/ais/ais/internal/flow"
 )
 
@@ -74,7 +73,7 @@ func (w *siteWriter) change(ctx context.Context, k siteKey) (c siteChange, err e
 		r, err = w.ask(ctx, &call{method: http.MethodPut, path: k.path(), body: value.Bytes()})
 	default:
 		if c.kind = siteUpload; x == 99 {
-			value.Size += ais.PartMin
+			value.Size += partBytes
 		}
 		r, err = w.upload(ctx, k, value.Bytes())
 	}
@@ -103,7 +102,7 @@ func (w *siteWriter) upload(ctx context.Context, k siteKey, content []byte) (*re
 		return nil, err
 	}
 	query, list := "uploadId="+url.QueryEscape(upload.ID), []byte("<CompleteMultipartUpload>")
-	for i, part := range slices.Collect(slices.Chunk(content, ais.PartMin)) {
+	for i, part := range slices.Collect(slices.Chunk(content, partBytes)) {
 		r, err := w.ask(ctx, &call{method: http.MethodPut, path: k.path(), query: fmt.Sprintf("partNumber=%d&%s", i+1, query), body: part})
 		if err != nil {
 			return nil, err

@@ -113,20 +113,21 @@ type run struct {
 	founded   atomic.Bool  // the first node has started: when it loses its data it must join like any other
 
 	Options
-	number  uint32
-	clock   func() int64 // nanoseconds since the run began
-	bucket  string
-	sizeMax int64 // of a value; 0 is SizeMax
-	fleet   *fleet
-	client  *client
-	names   *names
-	ledger  *ledger
-	settles bool // maps are settled: objects move
-	rooms   rooms
-	feed    *follower // nil if the program has no change feed
-	hosts   []*host
-	wire    *network     // nil where no nemesis needs it
-	idle    sync.RWMutex // clients hold it shared for each request; a fault holds it to keep them idle
+	number   uint32
+	clock    func() int64 // nanoseconds since the run began
+	bucket   string
+	sizeMax  int64 // of a value; 0 is SizeMax
+	partSize int64 // of a multipart upload; 0 is partBytes
+	fleet    *fleet
+	client   *client
+	names    *names
+	ledger   *ledger
+	settles  bool // maps are settled: objects move
+	rooms    rooms
+	feed     *follower // nil if the program has no change feed
+	hosts    []*host
+	wire     *network     // nil where no nemesis needs it
+	idle     sync.RWMutex // clients hold it shared for each request; a fault holds it to keep them idle
 
 	mu struct {
 		sync.Mutex

@@ -403,9 +403,12 @@ func (w *worker) copy(ctx context.Context, h *History) {
 	w.answered("copy", 1, outcome == Unknown && ctx.Err() == nil)
 }
 
+// partBytes is the least size of a part in S3.
+const partBytes = 5 << 20
+
 // multipart writes a value in two parts or three.
 func (w *worker) multipart(ctx context.Context, h *History) {
-	const part = 5 << 20
+	part := cmp.Or(w.partSize, partBytes)
 	if h.crowded() {
 		return
 	}

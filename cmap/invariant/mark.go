@@ -32,6 +32,17 @@ const (
 	RestoreFound     Step = "restore found"
 )
 
+// The steps by which a coded set is made, takes the place of copies, and is rewritten. A simulation aims faults between them.
+const (
+	ShardReceived    Step = "shard received"    // from another node, and durable here
+	SetEncoded       Step = "set encoded"       // by a job: its shards are durable, and no store refers to it yet
+	SetStriped       Step = "set striped"       // the same for a set that is coded on arrival
+	RecordsRepointed Step = "records repointed" // by one store, from its own copies or from an older set
+	CopiesReplaced   Step = "copies replaced"   // Volume (the first of the set): by the home, before it tells the other replicas
+	SetRewritten     Step = "set rewritten"     // Volume (the first of the new set): the old sets are still there
+	VolumeEmptied    Step = "volume emptied"    // vacuum has copied its live records, and the file is still there
+)
+
 // These steps are common. They tell an observer what a node relies on.
 const (
 	MapApplied        Step = "map applied"        // Node, Map
@@ -45,6 +56,7 @@ const (
 func Steps() []Step {
 	return []Step{ShardFreed, SetKept, ShardMoved, ShardShifted, ShardRebuilt, ShardReleased, SetMissed, PurgeAgreed, TombstonePurged,
 		VolumeRemoved, ReplicaDropped, KeyDropped, RecordRepaired, Takeover, TakeoverRepaired, RestoreFound,
+		ShardReceived, SetEncoded, SetStriped, RecordsRepointed, CopiesReplaced, SetRewritten, VolumeEmptied,
 		MapApplied, LeaseChanged, WriteAccepted, WriteAcknowledged, DisksJudged}
 }
 

@@ -40,6 +40,7 @@ func (s *Store) retireVolume(f *file) error {
 	if err := s.writeSystem(&format.System{Kind: format.SystemVolumeGone, Volume: f.id}); err != nil {
 		return err
 	}
+	invariant.Mark(s.opt.Logger, invariant.Event{Step: invariant.VolumeEmptied})
 	s.cold.throttle.grant(0)
 	s.beginWait(f)
 	if err := s.setState(f, StateUnlinking); err != nil {

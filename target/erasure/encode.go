@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/cmap/invariant"
 	"github.com/ais/ais/internal/bufpool"
 	"github.com/ais/ais/internal/disk/disktime"
 	"github.com/ais/ais/mountpath/shard"
@@ -64,6 +65,7 @@ func (s *Sets) Encode(ctx context.Context, p Plan, progress func(bytes int64)) e
 		return ais.Errorf(ais.KindOf(err), "encode set %s: %w", p.Set, err)
 	}
 	s.counts.encoded.Add(1)
+	invariant.Mark(s.log, invariant.Event{Step: invariant.SetEncoded})
 	return nil
 }
 

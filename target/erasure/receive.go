@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap/invariant"
 	"github.com/ais/ais/internal/disk/disktime"
 	"github.com/ais/ais/internal/transport"
 	"github.com/ais/ais/target/compress"
@@ -71,6 +72,7 @@ func (s *Sets) receive(ctx context.Context, in *incoming) error {
 	if err := w.Finish(ctx); err != nil {
 		return err
 	}
+	invariant.Mark(s.log, invariant.Event{Step: invariant.ShardReceived})
 	if in.existing {
 		s.arrivals.add(s.opt.Map().Version(), in.size)
 	}

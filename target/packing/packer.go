@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/cmap/invariant"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/diskset"
@@ -400,6 +401,7 @@ func (p *Packer) Commit(ctx context.Context, set ais.SetID) error {
 		if _, err := p.opt.Home.Packed(ctx, p.opt.Self, &replica.Packed{References: own}); err != nil {
 			return err
 		}
+		invariant.Mark(p.opt.Logger, invariant.Event{Step: invariant.CopiesReplaced, Volume: set.Volume(0)})
 		flow.Entries(others, func(id ais.NodeID, refs []replica.Record) {
 			for part := range slices.Chunk(refs, packedBatch) {
 				if _, err := p.opt.Peers.Packed(ctx, id, &replica.Packed{References: part}); err != nil {

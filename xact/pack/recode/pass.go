@@ -12,6 +12,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/invariant"
 	"github.com/ais/ais/internal/disk/disktime"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/mountpath/shard"
@@ -449,7 +450,11 @@ func (b *batch) store(ctx context.Context, merge *volume.Merge, grows bool) (err
 	for _, s := range b.sets {
 		s.moved = true
 	}
-	return merge.References(ctx, referenceBytes, func(all []volume.Packed) error { return b.repoint(ctx, all) })
+	if err := merge.References(ctx, referenceBytes, func(all []volume.Packed) error { return b.repoint(ctx, all) }); err != nil {
+		return err
+	}
+	invariant.Mark(b.c.Log, invariant.Event{Step: invariant.SetRewritten, Volume: merge.Set().Volume(0)})
+	return nil
 }
 
 // repoint also tells the replicas that listed nothing. They may point into the set of an interrupted attempt, which

@@ -3,6 +3,7 @@ package recode
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
 	"sync"
@@ -39,6 +40,7 @@ type Config struct {
 	Plans  *Plans
 	Pinned func(ais.SetID) bool   // an upload or a download on this node needs the set; may be nil
 	Target func() (Target, error) // fails until the disks are open and checked
+	Log    *slog.Logger           // gets marks; may be nil
 }
 
 // Sets is the part of erasure.Sets that a Recoder uses.
