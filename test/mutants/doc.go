@@ -9,5 +9,5 @@
 // Each mutated function gets a copy of its body with the edit applied, which an environment variable
 // selects at run time. A mutant therefore costs one test run and no build. The changed files reach the
 // compiler through `go test -overlay`; the source tree is never modified. The tests run on the miniature
-// build, at their default size.
+// build, at their default size. The mutants of scenarios_test.go are killed by stored schedules instead.
 package mutants

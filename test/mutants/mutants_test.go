@@ -17,7 +17,7 @@ const root = "../.."
 
 // TestMutants checks that the table matches the source. If AIS_MUTANTS is "all" or part of a rule's name,
 // it also runs the baseline and then those mutants. If AIS_MUTANTS_SINCE names a commit, it leaves out the
-// mutants that no later change can affect.
+// mutants that no later change can affect, and those of the scenarios, whose build takes minutes.
 func TestMutants(t *testing.T) {
 	if _, err := writeOverlay(root, t.TempDir(), table()); err != nil {
 		t.Fatal(err)
@@ -31,7 +31,7 @@ func TestMutants(t *testing.T) {
 		t.Fatal("AIS_MUTANTS matches no rule")
 	}
 	if commit := os.Getenv("AIS_MUTANTS_SINCE"); commit != "" {
-		chosen = affectedSince(t, commit, chosen)
+		chosen = affectedSince(t, commit, slices.DeleteFunc(chosen, mutation.isScenario))
 	}
 	t.Logf("running %d of %d mutants", len(chosen), len(table()))
 	killAll(t, chosen)

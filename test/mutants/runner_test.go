@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 )
@@ -41,8 +42,11 @@ func build(ctx context.Context, root, dir string, all []mutation) (*runner, erro
 			continue
 		}
 		binary := filepath.Join(dir, fmt.Sprintf("%d.test", len(r.binaries)))
-		c := exec.CommandContext(ctx, "go", "test", "-c", "-o", binary, "-overlay", overlay,
-			"-vet=off", "-ldflags=-s -w", "-tags=miniature", "./"+m.pkg)
+		flags, err := buildFlags(ctx, root, overlay, m)
+		if err != nil {
+			return nil, err
+		}
+		c := exec.CommandContext(ctx, "go", slices.Concat([]string{"test", "-c", "-o", binary, "-vet=off"}, flags, []string{"./" + m.pkg})...)
 		c.Dir = root
 		if out, err := c.CombinedOutput(); err != nil {
 			return nil, fmt.Errorf("%w: %w\n%s", errCompile, err, out)
@@ -75,16 +79,17 @@ func (r *runner) kill(ctx context.Context, m mutation) (string, error) {
 
 // run runs the test of a mutation with the named mutant active. An error means that the test gave no verdict.
 func (r *runner) run(ctx context.Context, m mutation, active string) (passed bool, out string, err error) {
-	c := exec.CommandContext(ctx, r.binaries[m.pkg], "-test.v", "-test.failfast", "-test.run=^"+m.test+"$", "-test.timeout="+r.timeout.String())
+	test, env := m.function()
+	c := exec.CommandContext(ctx, r.binaries[m.pkg], "-test.v", "-test.failfast", "-test.run=^"+test+"$", "-test.timeout="+r.timeout.String())
 	c.Dir = filepath.Join(r.root, m.pkg)
-	c.Env = append(os.Environ(), activeVariable+"="+active, "AIS_FULL=", "AIS_LONG=", "AIS_BIN=", "AIS_MINIATURE_BIN=")
+	c.Env = slices.Concat(os.Environ(), env, []string{activeVariable + "=" + active, "AIS_FULL=", "AIS_LONG=", "AIS_BIN=", "AIS_MINIATURE_BIN="})
 	raw, err := c.CombinedOutput()
 	out = string(raw)
 	hasLine := func(prefix string) bool { return strings.Contains("\n"+out, "\n"+prefix) }
 	switch {
-	case err == nil && strings.Contains(out, "--- SKIP: "+m.test): // or one of its subtests
+	case err == nil && strings.Contains(out, "--- SKIP: "+test): // or one of its subtests
 		return false, out, errSkipped
-	case err == nil && hasLine("--- PASS: "+m.test+" ("):
+	case err == nil && hasLine("--- PASS: "+test+" ("):
 		return true, out, nil
 	case err == nil:
 		return false, out, errMissing
@@ -92,7 +97,7 @@ func (r *runner) run(ctx context.Context, m mutation, active string) (passed boo
 		return false, out, errTimeout
 	case hasLine("panic: invariant violated: "): // by invariant.Assert
 		return false, out, nil
-	case c.ProcessState.ExitCode() == 1 && hasLine("--- FAIL: "+m.test+" ("): // a panic exits with 2
+	case c.ProcessState.ExitCode() == 1 && hasLine("--- FAIL: "+test+" ("): // a panic exits with 2
 		return false, out, nil
 	}
 	return false, out, fmt.Errorf("%w: %w", errCrash, err)

@@ -4,7 +4,7 @@ import "slices"
 
 // table is the rules that are taken out, one at a time.
 func table() []mutation {
-	return append(slices.Concat(archiveTable(), blockTable(), holdingTable(), leaseTable(), powerTable(), recodeTable(), shardsTable(), snapshotsTable(), spaceTable(), formerTable(), storeTable(), remoteTable(), restoreTable(), removalTable(), sitesTable()), []mutation{
+	return append(slices.Concat(archiveTable(), blockTable(), holdingTable(), leaseTable(), powerTable(), recodeTable(), shardsTable(), snapshotsTable(), spaceTable(), formerTable(), storeTable(), remoteTable(), restoreTable(), removalTable(), sitesTable(), scenariosTable()), []mutation{
 		// Acknowledgement and visibility.
 		{"an acknowledged write is on every replica", "target", "TestAckWaitsForEveryReplica",
 			"target/group.go", edits{"return !w.at(m).held": "return false"}},
