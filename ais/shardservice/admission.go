@@ -38,6 +38,7 @@ type Admission struct {
 	s      *Service
 	lender lender
 	board  board
+	saving savingBuckets // only measure uses it, under the lock of lender
 
 	asking sync.Mutex // held while a refused write asks the other nodes
 	asked  time.Time  // when that last began
@@ -152,14 +153,9 @@ func (a *Admission) Run(ctx context.Context, t *target.Target) error {
 		told       notice
 		toldAt     time.Time
 		surveyedAt time.Time
-		seen       *control.View
 	)
 	for period := loansPoll; flow.Poll(ctx, period); {
 		now := a.standing()
-		if view := a.s.State.View(); now.tight && view != seen {
-			seen = view
-			a.awaitsCoding(t) // which has the stores list a bucket whose policy has just changed
-		}
 		if now.awaitsJob {
 			a.s.Announce()
 		}
@@ -207,6 +203,7 @@ func (a *Admission) measure() (m lending) {
 		return m
 	}
 	stores := t.Stores()
+	buckets := a.saving.in(a.s.State.View())
 	for id, store := range stores {
 		p := a.s.Disks.Arrangement().Path(id)
 		if p == nil || !a.lends(p) {
@@ -218,6 +215,12 @@ func (a *Admission) measure() (m lending) {
 			d.room = min(0, account.Free()-d.reserve)
 		}
 		if !account.Withheld() { // or coding and deletes would return nothing
+			if d.tight() { // before Uncoded, or a listing that ends in between would count for neither
+				var steps int64
+				d.unlisted, steps = loans.Unlisted(buckets)
+				m.listing.pending = m.listing.pending || d.unlisted > 0
+				m.listing.done += steps
+			}
 			d.uncoded = loans.Uncoded()
 			d.codedDeletes = loans.CodedDeletes()
 		}
@@ -235,22 +238,37 @@ func (a *Admission) measure() (m lending) {
 	if slices.ContainsFunc(m.disks, loan.overdrawn) {
 		running, recent := codingJobs(a.s.State.View(), a.s.State.Time.Now())
 		m.running = running
-		m.coding.pending = running || a.awaitsCoding(t)
+		m.coding.pending = running || awaitsCoding(t, buckets)
 		m.coding.unattended = !running && !recent
 	}
 	return m
 }
 
 // awaitsCoding reports whether an urgent job would find volumes that the last one has not looked at.
-func (a *Admission) awaitsCoding(t *target.Target) (found bool) {
-	view := a.s.State.View()
+func awaitsCoding(t *target.Target, buckets []ais.BucketID) bool {
+	return slices.ContainsFunc(buckets, func(bucket ais.BucketID) bool {
+		volumes, _ := t.Packer().Packable(bucket, packing.AllClosed)
+		return volumes > 0
+	})
+}
+
+// savingBuckets are the buckets of a view whose code takes less space than their copies.
+type savingBuckets struct {
+	view *control.View
+	ids  []ais.BucketID
+}
+
+func (b *savingBuckets) in(view *control.View) []ais.BucketID {
+	if view == b.view {
+		return b.ids
+	}
+	*b = savingBuckets{view: view}
 	for _, bucket := range view.Buckets() {
 		if ec.SavesSpace(view.Policy(bucket)) {
-			volumes, _ := t.Packer().Packable(bucket.ID, packing.AllClosed)
-			found = found || volumes > 0
+			b.ids = append(b.ids, bucket.ID)
 		}
 	}
-	return found
+	return b.ids
 }
 
 // codingJobs reports whether an ec job is under way, and whether one has just completed.

@@ -20,6 +20,9 @@ import (
 // shards with 4+2. That repeats at 37, 28, 21 GiB and so on. Only when less than the margin is left do writers wait for
 // a round, and they get 507 when a round would return next to nothing.
 //
+// A store does not know its copies of a bucket that is new or has a new policy, or after its index is rebuilt. While it
+// lists them, all its live bytes count as returning.
+//
 // No threshold depends on how full a disk is in percent. Those of a main pool (mainpool.go) do, because coding empties it.
 // This file decides; admission.go measures, and makes writes wait.
 
@@ -32,6 +35,7 @@ type loan struct {
 	room            int64 // for clients; negative inside the reserve
 	reserve, margin int64
 	uncoded         int64
+	unlisted        int64 // the most bytes that uncoded may miss
 	garbage         int64 // with the kept files
 	abandoned       int64 // the part of garbage that refused bodies may have left
 	reclaimed       int64 // a rise is progress of vacuum or compaction
@@ -46,6 +50,9 @@ func (l loan) overdrawn() bool { return l.uncoded > max(l.room+l.garbage, l.leas
 
 // short reports whether the disk is so close to nearly full that a single write may get it there.
 func (l loan) short() bool { return l.room < l.reserve }
+
+// tight reports whether the disk may be short before it is next measured.
+func (l loan) tight() bool { return l.room < 2*l.reserve }
 
 func (n notice) holds(bytes int64) bool { return n.Returning && bytes > n.Limit }
 
@@ -63,6 +70,7 @@ func (n notice) and(other notice) notice {
 // lending is a measurement of a node.
 type lending struct {
 	disks   []loan
+	listing work // of the copies that wait for coding; pending only while a disk is tight
 	coding  work // pending only while a disk is overdrawn
 	running bool // an ec job is
 }
@@ -72,7 +80,7 @@ type standing struct {
 	notice
 	overdrawn bool // some disk is
 	awaitsJob bool // and no job codes its copies yet
-	tight     bool // some disk has less than two reserves of room
+	tight     bool // some disk is
 }
 
 // lender judges the disks of this node. It is safe for concurrent use.
@@ -80,6 +88,7 @@ type lender struct {
 	mu       sync.Mutex
 	measured time.Time
 	last     standing
+	listing  progress
 	coding   progress
 	vacuum   map[ais.MountpathID]progress
 	deletes  map[ais.MountpathID]deletes
@@ -97,16 +106,20 @@ func (l *lender) standing(now time.Time, measure func() lending) standing {
 }
 
 func (l *lender) judge(now time.Time, m lending) (s standing) {
+	listing := l.listing.advances(now, m.listing)
 	coding := l.coding.advances(now, m.coding)
 	s.awaitsJob = coding && !m.running
 	vacuums := map[ais.MountpathID]progress{}
 	deleted := map[ais.MountpathID]deletes{}
 	for _, d := range m.disks {
 		s.overdrawn = s.overdrawn || d.overdrawn()
-		s.tight = s.tight || d.room < 2*d.reserve
+		s.tight = s.tight || d.tight()
 		var returning, abandoned int64
 		if coding {
-			returning += d.uncoded
+			returning = d.uncoded
+		}
+		if listing {
+			returning = max(returning, d.unlisted)
 		}
 		deleted[d.disk] = l.deletes[d.disk].with(now, d.codedDeletes)
 		garbage := d.garbage + max(d.compactable, deleted[d.disk].garbage())

@@ -70,6 +70,31 @@ func TestWritesWaitOnlyForLoansThatAreBeingRepaid(t *testing.T) {
 	}
 }
 
+func TestWritesWaitWhileAStoreListsItsCopies(t *testing.T) {
+	var l lender
+	now := time.Unix(1, 0)
+	for _, step := range []struct {
+		name                  string
+		after                 time.Duration
+		room, unlisted, steps int64
+		want                  bool
+	}{
+		{"there is room", 0, 700, 5000, 0, false},
+		{"the disk is nearly full", time.Second, 100, 5000, 0, true},
+		{"the listing stands still", reliefPatience, 100, 5000, 0, false},
+		{"it makes a step", time.Second, 100, 5000, 1, true},
+		{"it has found nothing", time.Second, 100, 0, 2, false},
+	} {
+		now = now.Add(step.after)
+		d := lent(step.room, 0, 0)
+		d.unlisted = step.unlisted
+		got := l.judge(now, lending{disks: []loan{d}, listing: work{pending: d.unlisted > 0, done: step.steps}})
+		if got.holds(0) != step.want || (got.Gain > 0) != step.want || got.overdrawn {
+			t.Errorf("%s: got %+v, want no job, and a wait and a gain: %t", step.name, got, step.want)
+		}
+	}
+}
+
 func TestTheNoticesOfOtherNodesHoldWritesForABoundedTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var b board

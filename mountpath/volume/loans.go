@@ -19,8 +19,8 @@ func (s *Store) Loans() Loans { return Loans{s} }
 
 // Uncoded returns the bytes of the records that wait for erasure coding. It is exact for the volumes that have not
 // changed since their last count, and has the others counted in the background. Until then, it takes their changes for
-// those of such records. A bucket counts once Store.Uncoded has been asked about it. If it is no longer erasure-coded,
-// this call has its list dropped in the background.
+// those of such records. A bucket counts once it is listed: see Unlisted. If it is no longer erasure-coded, this call has
+// its list dropped in the background.
 func (l Loans) Uncoded() (bytes int64) {
 	buckets, _ := l.s.uncoded.followed()
 	for _, bucket := range buckets {
@@ -40,6 +40,16 @@ func (l Loans) Uncoded() (bytes int64) {
 		bytes += max(0, row.Live-t.other)
 	}
 	return bytes
+}
+
+// Unlisted returns the most bytes that Uncoded may miss of some erasure-coded buckets. That is 0 once their records are
+// listed, which this call has done in the background. A rise of steps is progress of that work.
+func (l Loans) Unlisted(buckets []ais.BucketID) (bytes, steps int64) {
+	listed, steps := l.s.uncoded.askUnlisted(buckets...)
+	if listed {
+		return 0, steps
+	}
+	return l.s.Stats().Live, steps
 }
 
 // Garbage returns the dead bytes that vacuum is about to free, and those that it has freed but the filesystem does not

@@ -59,6 +59,35 @@ func TestUncodedBytesAreOnlyThoseThatWaitForCoding(t *testing.T) {
 	}
 }
 
+func TestCopiesCountAtEveryStageOfTheirListing(t *testing.T) {
+	const size, objects = 20_000, 4
+	c := newScript(t)
+	c.must(c.s.ListUncoded(c.ctx, versionedBucket))
+	c.putVersion("listed", noise(1, 100))
+	for i := range objects {
+		c.put(fmt.Sprint(i), noise(uint64(i), size)) // in the same volume
+	}
+	if got := c.countUncoded(); got >= size {
+		t.Fatalf("got %d bytes, want only those of the listed bucket", got)
+	}
+	buckets := []ais.BucketID{versionedBucket, plainBucket}
+	unlisted, before := c.s.Loans().Unlisted(buckets)
+	if unlisted < objects*size {
+		t.Errorf("before the scan, %d bytes are unlisted, want those of all objects", unlisted)
+	}
+	c.scanRows(plainBucket, 1)
+	if unlisted, steps := c.s.Loans().Unlisted(buckets); unlisted < objects*size || steps <= before {
+		t.Errorf("after a step, %d bytes are unlisted and the steps have risen by %d, want all objects and a rise", unlisted, steps-before)
+	}
+	c.must(c.s.scanAsked(c.ctx))
+	if unlisted, _ := c.s.Loans().Unlisted(buckets); unlisted != 0 {
+		t.Errorf("after the scan, %d bytes are unlisted", unlisted)
+	}
+	if got := c.s.Loans().Uncoded(); got < objects*size {
+		t.Errorf("before the volume is counted again, %d bytes wait for coding, want those of all objects", got)
+	}
+}
+
 func TestABucketThatChangesToCopiesStopsWaitingForCoding(t *testing.T) {
 	const size = 20_000
 	c := newScript(t)

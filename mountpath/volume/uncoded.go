@@ -43,6 +43,7 @@ type uncodedTable struct {
 	epoch   ais.Epoch              // as in spaceFollowEpoch
 	tallies map[ais.VolumeID]tally // of the volumes in any list
 	scans   int                    // counts the ends of scans and of lists, which outdate a count that is under way
+	steps   int64                  // counts the steps of all scans
 }
 
 // followed is the state of one bucket.
@@ -160,8 +161,13 @@ func (t *uncodedTable) setCursor(bucket ais.BucketID, cursor []byte) {
 		t.buckets[bucket] = &followed{}
 	}
 	t.buckets[bucket].cursor = cursor
-	if cursor == nil {
-		t.outdateAll(t.buckets[bucket], 0)
+	t.steps++
+	if cursor != nil {
+		return
+	}
+	t.outdateAll(t.buckets[bucket], 0)
+	for _, v := range t.buckets[bucket].volumes { // the last count took the bucket's records for other ones
+		t.tallies[v] = tally{buckets: t.tallies[v].buckets}
 	}
 }
 
@@ -194,6 +200,21 @@ func (t *uncodedTable) ask(bucket ais.BucketID) {
 	wake(t.wake)
 }
 
+// askUnlisted asks for the buckets whose scan has not ended. It reports whether there are none.
+func (t *uncodedTable) askUnlisted(buckets ...ais.BucketID) (listed bool, steps int64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	listed = true
+	for _, bucket := range buckets {
+		if f := t.buckets[bucket]; f == nil || f.cursor != nil {
+			listed = false
+			t.asked[bucket] = true
+			wake(t.wake)
+		}
+	}
+	return listed, t.steps
+}
+
 func (t *uncodedTable) takeAsked() []ais.BucketID {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -205,9 +226,7 @@ func (t *uncodedTable) takeAsked() []ais.BucketID {
 // Uncoded returns the volumes that Plan.Gather would look at for a bucket. It does not wait for the disk. While the store has
 // not listed the bucket's records, it returns none and has that done in the background.
 func (s *Store) Uncoded(bucket ais.BucketID, idle time.Duration, all bool) map[ais.VolumeID]Packable {
-	cursor, isFollowed := s.uncoded.cursorOf(bucket)
-	if !isFollowed || cursor != nil {
-		s.uncoded.ask(bucket)
+	if listed, _ := s.uncoded.askUnlisted(bucket); !listed {
 		return nil
 	}
 	return s.packableOf(s.filesOf(s.uncoded.volumesOf(bucket)), idle, all)
