@@ -19,6 +19,8 @@ const (
 	kindBrim     = "brim"
 	brimBucket   = "brim"
 	brimDisksMax = 8 // each disk costs CPU time to fill
+	// brimSettles covers two heartbeats, by which the stores know their copies that wait for coding.
+	brimSettles = 5 * time.Second
 )
 
 // brim fills a healthy cluster with its own data until a write gets 507. The full cluster must survive a power loss and serve
@@ -114,6 +116,8 @@ func (b *brimming) fill() {
 	}
 	b.say("%d of %d objects are stored, and the fullest disk is at %d %%", len(b.stored), b.begun, b.fullestPercent())
 	b.await("the status says that the cluster is full", idleMax, b.statedFull)
+	b.wait(brimSettles)
+	b.await("the status still says that the cluster is full", idleMax, b.statedFull)
 }
 
 func (b *brimming) statedFull() error {

@@ -33,6 +33,8 @@ func scenariosTable() []mutation {
 			"mountpath/volume/copied.go", edits{"if c.unfinished, err = s.isCopy(); err != nil || !c.unfinished {": "if true {"}},
 		{"scenario: a shard whose sync has failed is not confirmed", scenarioPackage, "failures-at-marks",
 			"mountpath/shard/write.go", edits{"submit(ctx, w); err != nil {": "submit(ctx, w); err != nil && false {"}},
+		{"scenario: writes wait for copies that are not listed yet", scenarioPackage, "brim-at-once",
+			"ais/shardservice/admission.go", edits{"if d.tight() {": "if false {"}},
 		{"scenario: the status overstates no tolerance", scenarioPackage, "crashes-in-coding",
 			"proxy/clusterstatus/tolerance.go", edits{"Disks: t.Now.Disks,": "Disks: t.Now.Disks + 1,"}},
 	}
