@@ -69,6 +69,26 @@ func TestResilverRestsBesideARecordThatItCannotDrop(t *testing.T) {
 	}, 2)
 }
 
+// Node 1 was out, and its second disk has an outdated record of a bucket that had two copies and now has three. That makes
+// the disk outdated for two copies as well, again after each check, until a map has settled with the node.
+func TestRepeatedCheckHoldsUpNoBackfill(t *testing.T) {
+	runScript(t, 3, 2, func(s *script) {
+		_, resilvering := s.restartWithResilverSwitch(1)
+		resilvering.Store(false)
+		s.settleWithout(1, true)
+		s.convert(s.b, 3, 0, townLife)
+		s.comeBack(1, true)
+		s.awaitBackfill(1)
+		second := orderOf(s.nodes[1].target, s.slot(s.key))[1]
+		s.pinToSecondDisk(1)
+		s.plant(second.Store(), s.b.ID, s.sibling, 3) // as a resilver that has not ended
+		s.kill(1)
+		s.revive(1)
+		s.settleMap()
+		s.wantValue("old", 3)
+	}, 2)
+}
+
 // plant stores an empty object on one disk.
 func (s *script) plant(store *volume.Store, bucket ais.BucketID, name string, copies uint8) {
 	tx, err := store.Begin(s.ctx, bucket, name)

@@ -3,7 +3,6 @@ package backfill
 import (
 	"context"
 	"slices"
-	"sync/atomic"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
@@ -23,21 +22,18 @@ type outdatedCheck struct {
 // lister returns all items that a witness has of a slot.
 type lister = func() ([]volume.Item, error)
 
-// checkOutdated reports whether the outdated records of all slots could be checked.
-func (r *Runner) checkOutdated(ctx context.Context, m *cmap.Map, slots []ais.Slot) bool {
-	var failed atomic.Bool
+// checkOutdated checks the outdated records of some slots, as far as their witnesses answer.
+func (r *Runner) checkOutdated(ctx context.Context, m *cmap.Map, slots []ais.Slot) {
 	batches := slices.Collect(slices.Chunk(slots, neighbor.BulkSlots))
 	_ = flow.Each(ctx, Workers, batches, func(ctx context.Context, batch []ais.Slot) error {
 		for _, copies := range r.opt.Buckets.Counts() {
 			err := outdatedCheck{opt: r.opt, m: m, copies: copies}.run(ctx, batch)
 			if err != nil {
 				r.opt.Logger.Debug("cannot check outdated records yet", "err", err)
-				failed.Store(true)
 			}
 		}
 		return nil
 	})
-	return !failed.Load()
 }
 
 func (c outdatedCheck) run(ctx context.Context, candidates []ais.Slot) error {

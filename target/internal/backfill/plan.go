@@ -9,8 +9,7 @@ type Facts struct {
 	Lacking   bool // some slot is not in sync on a disk that is to hold it
 	Due       bool // some lacking slot can be backfilled now
 	Postponed bool // some lacking slot waits for a paused disk
-	Outdated  bool // some slot had outdated records
-	Checked   bool // all of those have just been checked, which changes their slots. Invariant: implies Outdated
+	Outdated  bool // some slot still has outdated records after their check
 
 	Allowed  bool // the settings allow a backfill
 	Sealed   bool // all operations under older maps have ended
@@ -59,7 +58,7 @@ func Next(f Facts) Action {
 	switch {
 	case f.Interrupted && f.NewerMap:
 		return Action{Step: Nothing, Then: AtOnce}
-	case f.Interrupted || f.Checked:
+	case f.Interrupted:
 		return Action{Step: Nothing, Then: Soon} // the other facts no longer hold
 	case !f.Lacking:
 		return f.inSync()

@@ -12,7 +12,6 @@ func TestNext(t *testing.T) {
 	}{
 		{"a newer map has arrived", Facts{Interrupted: true, NewerMap: true}, Action{Step: Nothing, Then: AtOnce}},
 		{"a map is being applied", Facts{Interrupted: true, Sealed: true}, Action{Step: Nothing, Then: Soon}},
-		{"a check has changed the slots", Facts{Lacking: true, Due: true, Outdated: true, Checked: true, Allowed: true}, Action{Step: Nothing, Then: Soon}},
 
 		{"in sync", Facts{Sealed: true}, Action{Step: Report, Then: OnChange, Retry: Soon}},
 		{"in sync, with older operations under way", Facts{}, Action{Step: Finish, Then: OnChange}},
@@ -38,7 +37,7 @@ func TestNext(t *testing.T) {
 // allFacts returns every combination, also the impossible ones.
 func allFacts() []Facts {
 	var f Facts
-	fields := []*bool{&f.Interrupted, &f.NewerMap, &f.Lacking, &f.Due, &f.Postponed, &f.Outdated, &f.Checked, &f.Allowed, &f.Sealed, &f.Reported}
+	fields := []*bool{&f.Interrupted, &f.NewerMap, &f.Lacking, &f.Due, &f.Postponed, &f.Outdated, &f.Allowed, &f.Sealed, &f.Reported}
 	var all []Facts
 	for bits := range 1 << len(fields) {
 		for i, field := range fields {
@@ -52,7 +51,7 @@ func allFacts() []Facts {
 func TestNextKeepsItsInvariants(t *testing.T) {
 	for _, f := range allFacts() {
 		a := Next(f)
-		current := !f.Interrupted && !f.Checked
+		current := !f.Interrupted
 		workLeft := f.Outdated || f.Lacking && (f.Due || f.Postponed)
 		for rule, holds := range map[string]bool{
 			"only current facts cause a step":               a.Step == Nothing || current,

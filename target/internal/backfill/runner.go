@@ -71,10 +71,12 @@ func (r *Runner) Run(ctx context.Context) {
 // round gathers the facts, and does what Next says.
 func (r *Runner) round(ctx context.Context, m *cmap.Map) Wait {
 	r.opt.Disks.ExpireProgress()
-	work := r.findBacklog(ctx, m)
-	r.opt.Disks.MarkJudgement()
-	r.publish(m, work) // before Postpone, because a target with postponed slots has not caught up
-	checked := len(work.outdated) > 0 && r.checkOutdated(ctx, m, work.outdated)
+	work := r.assess(ctx, m) // before Postpone, because a target with postponed slots has not caught up
+	if len(work.outdated) > 0 {
+		// The round goes on, because a slot can be outdated again at once, and stay so until the map has settled.
+		r.checkOutdated(ctx, m, work.outdated)
+		work = r.assess(ctx, m)
+	}
 	postponed := r.opt.Disks.Postpone(work.due)
 	settings := r.opt.Settings()
 	action := Next(Facts{
@@ -84,7 +86,6 @@ func (r *Runner) round(ctx context.Context, m *cmap.Map) Wait {
 		Due:         work.due.Count() > 0,
 		Postponed:   postponed,
 		Outdated:    len(work.outdated) > 0,
-		Checked:     checked,
 		Allowed:     settings.allows(m),
 		Sealed:      r.opt.Cluster.Sealed() >= m.Version(),
 		Reported:    r.InSyncUnder() == m.Version(),
@@ -114,7 +115,10 @@ func (r *Runner) round(ctx context.Context, m *cmap.Map) Wait {
 	return action.Then
 }
 
-func (r *Runner) publish(m *cmap.Map, work backlog) {
+// assess finds the backlog, and publishes whether the target has caught up.
+func (r *Runner) assess(ctx context.Context, m *cmap.Map) backlog {
+	work := r.findBacklog(ctx, m)
+	r.opt.Disks.MarkJudgement()
 	if work.lacking {
 		r.Withdraw()
 	}
@@ -123,6 +127,7 @@ func (r *Runner) publish(m *cmap.Map, work backlog) {
 	} else {
 		r.caughtUpAt.Store(0)
 	}
+	return work
 }
 
 func (r *Runner) report(ctx context.Context, m *cmap.Map) error {
