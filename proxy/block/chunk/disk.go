@@ -161,9 +161,12 @@ func (k *Disk) Discard(ctx context.Context, offset, length int64) error {
 
 // Extent implements scsi.Device. It probes growing batches of chunks, so a short extent is cheap. QEMU asks before
 // large reads, so an allocated extent ends early. Only a hole that outlasts the first batch is worth a listing.
+// A hole ends early too, once it has taken as many probes as the longest discard.
 func (k *Disk) Extent(ctx context.Context, offset, length int64) (n int64, allocated bool, err error) {
-	for s := k.scan(offset, length); !s.done() && (!allocated || n < allocatedMax); n = s.offset - offset {
+	probes := scsi.MaxDiscard / k.chunkSize // that are left
+	for s := k.scan(offset, length); !s.done() && probes > 0 && (!allocated || n < allocatedMax); n = s.offset - offset {
 		ops := s.next(ctx, n > 0 && !allocated)
+		probes -= int64(len(ops))
 		if err := k.run(ctx, verbProbe, ops); err != nil {
 			return 0, false, err
 		}

@@ -97,7 +97,11 @@ func (k *Disk) possible(ctx context.Context, first, last uint32, limit int) (chu
 	}
 	chunks = slices.DeleteFunc(append(listed, doubted...), func(chunk uint32) bool { return chunk > reached })
 	slices.Sort(chunks)
-	return slices.Compact(chunks), reached, true
+	chunks = slices.Compact(chunks)
+	if len(chunks) > opsMax { // a long range has many chunks of each class that is in doubt
+		return chunks[:opsMax], chunks[opsMax-1], true
+	}
+	return chunks, reached, true
 }
 
 // list returns one page of the chunks that have a layer. The page begins at first, is complete up to reached, and may go on

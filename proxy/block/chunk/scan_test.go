@@ -80,6 +80,29 @@ func TestCostFollowsWhatARangeHolds(t *testing.T) {
 	}
 }
 
+func TestStatusOfALongHoleIsBounded(t *testing.T) {
+	withListing(t, func(r *rig) {
+		k := r.openLargest()
+		status := func() (n int64, spent cost) {
+			spent = r.costOf(func() {
+				var err error
+				n, _, err = k.Extent(r.t.Context(), 0, scsi.MaxExtent)
+				r.must(err)
+			})
+			return n, spent
+		}
+		if n, got := status(); n != scsi.MaxExtent || got != (cost{locks: 16, pages: 1}) {
+			t.Errorf("got a hole of %d bytes for %+v, want all of it for one page", n, got)
+		}
+		for chunk := range uint32(classes) {
+			k.history.doubts.add(chunk, 1)
+		}
+		if n, got := status(); n != int64(got.locks)*testChunk || got.locks > 16+opsMax {
+			t.Errorf("with all chunks in doubt: got a hole of %d bytes for %+v, want only what one request has probed", n, got)
+		}
+	})
+}
+
 func TestDiscardListsLittleBeyondItsRange(t *testing.T) {
 	withListing(t, func(r *rig) {
 		const full = 2000

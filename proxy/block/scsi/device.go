@@ -11,8 +11,10 @@ const (
 	BlockSize = 512
 	// MaxTransfer is the most bytes that one Read or Write carries.
 	MaxTransfer = 1 << 20
-	// MaxDiscard is the most bytes that one Discard or Extent covers.
+	// MaxDiscard is the most bytes that one Discard covers.
 	MaxDiscard = 32 << 20
+	// MaxExtent is the most bytes that one Extent covers.
+	MaxExtent = 1 << 30
 )
 
 // ErrGone means that this node no longer serves the device. The command gets no status and its connection is closed,

@@ -164,6 +164,14 @@ func TestWriteSameFillsExactlyItsRange(t *testing.T) {
 	}
 }
 
+func TestOneStatusDescribesALongHole(t *testing.T) {
+	n := attach(t, scsitest.NewMemory(2<<30, chunk))
+	status := expect(t, "GET LBA STATUS", run(n, cdb16(0x9e, 0x12, 0, 24), nil), "good")
+	if got, want := fmt.Sprintf("%x", status[16:21]), "00200000"+"01"; got != want {
+		t.Errorf("got descriptor %s, want %s: a GiB, unallocated", got, want)
+	}
+}
+
 func TestBlockOfTheWrongSizeIsRefused(t *testing.T) {
 	n := attach(t, scsitest.NewMemory(1<<20, chunk))
 	for _, size := range []int{0, 256, 1536} {

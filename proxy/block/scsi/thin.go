@@ -117,8 +117,8 @@ func getLBAStatus(c *command) Result {
 	if !s.within(c.info) {
 		return fail(illegalRequest, lbaOutOfRange)
 	}
-	// The range ends at a multiple of MaxDiscard, so that it splits no chunk.
-	length := min(c.info.Size-s.offset(), MaxDiscard-s.offset()%MaxDiscard)
+	// The range ends at a multiple of MaxExtent, so that it splits no chunk.
+	length := min(c.info.Size-s.offset(), MaxExtent-s.offset()%MaxExtent)
 	n, allocated, err := c.device.Extent(c.ctx, s.offset(), length)
 	if err != nil {
 		return c.outcome(err, unrecoveredReadError)

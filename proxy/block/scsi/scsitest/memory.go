@@ -83,7 +83,7 @@ func (m *Memory) Discard(_ context.Context, offset, length int64) error {
 func (m *Memory) Extent(_ context.Context, offset, length int64) (n int64, allocated bool, err error) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	m.check(offset, length, scsi.MaxDiscard, false)
+	m.check(offset, length, scsi.MaxExtent, false)
 	size := int64(m.info.ChunkSize)
 	allocated = m.chunks[offset/size] != nil
 	for n < length && allocated == (m.chunks[(offset+n)/size] != nil) {
