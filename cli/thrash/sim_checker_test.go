@@ -170,6 +170,9 @@ func (c *diskChecker) readWhere(chosen func(*server) bool) (disks diskImages) {
 		now := reader.read()
 		if before != nil && before != now && c.readAt[reader].After(c.deceivedUntil(reader.server)) {
 			c.report(now.String(), checkKept(before, now, c.undisturbed(now.server)))
+			if c.undisturbed(now.server) {
+				c.report(now.String(), checkOutlasted(before, now))
+			}
 		}
 		c.readAt[reader] = time.Now()
 		disks = append(disks, now)
@@ -418,6 +421,31 @@ func checkKept(before, now *diskImage, counts bool) error {
 			case counts && !before.hasPurged(r) && !now.hasPurged(r):
 				return fmt.Errorf("it has lost the tombstone of %s, without a purge", r.name)
 			}
+		}
+	}
+	return nil
+}
+
+// checkOutlasted requires that an emptied volume with a tombstone stays for as long as one with the deleted value.
+func checkOutlasted(before, now *diskImage) error {
+	left := map[ais.VolumeID]bool{}
+	for _, r := range now.emptied {
+		left[r.in] = true
+	}
+	for _, tombstone := range before.emptied {
+		if tombstone.kind != format.TypeTombstone || left[tombstone.in] {
+			continue
+		}
+		var newest *storedRecord
+		for _, r := range slices.Concat(now.entries[tombstone.name], now.emptied) {
+			valid := r.isEntry() && r.sameKey(tombstone) && !now.facts.belowFloor(r)
+			if valid && (newest == nil || newest.stamp.Less(r.stamp)) {
+				newest = r
+			}
+		}
+		if newest != nil && newest.kind != format.TypeTombstone && newest.stamp.Less(tombstone.stamp) {
+			return fmt.Errorf("it has removed the tombstone of %s with %s, but has the deleted %v in %s",
+				tombstone.name, tombstone.in, newest.value, newest.in)
 		}
 	}
 	return nil

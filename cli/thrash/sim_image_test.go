@@ -23,6 +23,7 @@ type diskImage struct {
 	extents map[extentID][]ais.VolumeID
 	refers  map[ais.SetID]bool
 	shards  map[ais.VolumeID]bool // true: intact
+	emptied []*storedRecord       // in volumes that wait for their removal; an index rebuild would still read them
 	purges  []format.Purge
 	volumes []ais.VolumeID
 	facts   diskFacts
@@ -38,7 +39,8 @@ type diskFacts struct {
 	notices map[ais.VolumeID]ais.VolumeID
 }
 
-func newDiskImage(files map[string]*storedFile, known *catalog) *diskImage {
+// newDiskImage leaves out the records of emptied volumes. One that is kept for a backup can outlast its notice.
+func newDiskImage(files map[string]*storedFile, known *catalog, kept map[ais.VolumeID]bool) *diskImage {
 	d := &diskImage{entries: map[string][]*storedRecord{}, dropped: map[string][]*storedRecord{}, extents: map[extentID][]ais.VolumeID{},
 		refers: map[ais.SetID]bool{}, shards: map[ais.VolumeID]bool{}}
 	facts := diskFacts{limits: map[ais.VolumeID]int64{}, gone: map[ais.VolumeID]ais.LSN{}, notices: map[ais.VolumeID]ais.VolumeID{}}
@@ -66,7 +68,8 @@ func newDiskImage(files map[string]*storedFile, known *catalog) *diskImage {
 		}
 	}
 	for _, r := range records {
-		if facts.gone[r.in] != 0 {
+		if facts.gone[r.in] != 0 || kept[r.in] {
+			d.emptied = append(d.emptied, r)
 			continue
 		}
 		d.add(r, &facts)

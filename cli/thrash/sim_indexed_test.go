@@ -25,7 +25,7 @@ func (c *diskChecker) beforeDamage(d *simulated.Disk) {
 	for _, reader := range c.readers {
 		if reader.disk == d {
 			reader.refresh()
-			c.indexed = append(c.indexed, earlierImage{reader, newDiskImage(reader.files, c.catalog)})
+			c.indexed = append(c.indexed, earlierImage{reader, newDiskImage(reader.files, c.catalog, reader.keptVolumes())})
 		}
 	}
 }

@@ -108,7 +108,7 @@ func (d *diskReader) refreshFolder(folder, suffix string, read func(name string,
 func (d *diskReader) read() *diskImage {
 	if d.changed {
 		d.changed = false
-		d.image = newDiskImage(d.files, d.catalog)
+		d.image = newDiskImage(d.files, d.catalog, d.keptVolumes())
 		d.image.server = d.server
 		d.image.dir = d.disk.Dir()
 		d.noteFloors(d.image.facts.floors)
@@ -116,6 +116,17 @@ func (d *diskReader) read() *diskImage {
 		d.image.ever = d.ever
 	}
 	return d.image
+}
+
+// keptVolumes returns those that have a .wait file.
+func (d *diskReader) keptVolumes() map[ais.VolumeID]bool {
+	kept := map[ais.VolumeID]bool{}
+	for name, f := range d.files {
+		if d.folders["volumes"][strings.TrimSuffix(name, ".vol")+".wait"] != nil {
+			kept[f.header.Volume] = true
+		}
+	}
+	return kept
 }
 
 func (d *diskReader) noteFloors(floors []*format.System) {
