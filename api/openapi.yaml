@@ -3908,6 +3908,7 @@ components:
         filesystem: {type: string, description: "Equal for the mountpaths of one host that share their space. It can change at a restart, and needs `ais-admin:ViewCluster`."}
         garbage_bytes: {type: integer, format: int64, description: "The part of `used` in volumes that vacuum can free."}
         uncoded_bytes: {type: integer, format: int64, description: "The part of `used` in copies that wait for erasure coding."}
+        slots_stay: {type: boolean, description: "The node's other disks take none of its slots when it fills. It then refuses uploads while they have room."}
         space_withheld: {type: boolean, description: "Vacuum has stopped, because the filesystem keeps the space of removed files, as for a snapshot."}
         withheld_objects: {type: integer, format: int64, description: "Objects that only this disk had when it returned. No request finds them."}
         waiting_bytes: {type: integer, format: int64, description: "The part of `used` in emptied files that stay for a copy of the node that may be under way."}

@@ -64,6 +64,16 @@ func planShares(all map[string]slotSpace, before map[string]int) mountpath.Share
 	return mountpath.Shares{Percent: after}
 }
 
+// isUncrowded reports whether the slots are spread by the sizes of the filesystems, and stay so as these fill.
+func isUncrowded(all map[string]slotSpace, shares mountpath.Shares) bool {
+	for _, f := range all {
+		if f.foreign {
+			return false
+		}
+	}
+	return len(shares.Percent) == 0
+}
+
 // RelieveCrowdedDisks has the resilver move slots from a disk that another program or a large object fills, and
 // back when it has room.
 func (s *Service) RelieveCrowdedDisks(ctx context.Context, t *target.Target) error {
@@ -81,6 +91,7 @@ func (s *Service) RelieveCrowdedDisks(ctx context.Context, t *target.Target) err
 		after := planShares(all, before.Percent)
 		after.Heavy = fixed
 		s.cramped.Store(after.Unknown && !s.movesSlots(t))
+		s.uncrowded.Store(isUncrowded(all, before))
 		if after.Equal(before) {
 			checks = 0
 			continue

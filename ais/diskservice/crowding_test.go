@@ -34,6 +34,23 @@ func TestSharesOfACrowdedDisk(t *testing.T) {
 	}
 }
 
+func TestSlotsStayOnlyWhileNoDiskIsCrowded(t *testing.T) {
+	for name, c := range map[string]struct {
+		foreign bool
+		percent map[string]int
+		want    bool
+	}{
+		"clients have filled a disk":     {want: true},
+		"another program has":            {foreign: true},
+		"its slots have yet to get back": {percent: map[string]int{"a": 20}},
+	} {
+		all := map[string]slotSpace{"a": {foreign: c.foreign}, "b": {}}
+		if got := isUncrowded(all, mountpath.Shares{Percent: c.percent}); got != c.want {
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
+	}
+}
+
 func TestReliefStallsOnlyWhileClientsWaitAndNothingMoves(t *testing.T) {
 	var relief stall
 	now := time.Unix(1, 0)

@@ -306,6 +306,8 @@ type Mountpath struct {
 	UncodedBytes int64 `json:"uncoded_bytes,omitempty"`
 	// SpaceWithheld says that vacuum has stopped, because the filesystem keeps the space of removed files, as for a snapshot.
 	SpaceWithheld bool `json:"space_withheld,omitempty"`
+	// SlotsStay says that the node's other disks take none of its slots when it fills. It then refuses uploads while they have room.
+	SlotsStay bool `json:"slots_stay,omitempty"`
 	// WithheldObjects are those that only this disk had when it returned. No request finds them.
 	WithheldObjects int64 `json:"withheld_objects,omitempty"`
 	// WaitingBytes is the part of Used in emptied files that stay for a copy of the node that may be under way.

@@ -11,6 +11,7 @@ import (
 //
 // The map gives each node a fixed share of the slots, by its size and not by its free space. So the first node that is
 // full ends the uploads. A node spreads its slots over its disks, but never puts two copies of one on the same disk.
+// It goes by their sizes too, so the first disk that is full ends the uploads unless its slots move.
 //
 // With three copies on nodes of 100, 400 and 400 GB, each node has every object, and 100 GB fit. The same holds for one
 // node with these three disks.
@@ -27,17 +28,46 @@ func fitCopies(nodes []node, copies int) fit {
 		if share == 0 {
 			continue
 		}
-		most := scale(p.free(), cmap.WholeShare, share)
-		bytes := largest(most, func(bytes int64) bool { return p.takes(bytes) >= scale(bytes, share, cmap.WholeShare) })
+		bytes, limit := p.untilFull(share)
 		f.Bytes = min(f.Bytes, bytes-lostToChance(bytes, share, len(p)))
 		if bytes < f.even {
 			f.even = bytes
-			f.Limit = p.limit(bytes)
+			f.Limit = limit
 		}
 	}
 	f.Policy = ais.Policy{Copies: min(copies, disks)}
 	f.Unused = max(free-scale(f.even, total, cmap.WholeShare), 0)
 	return f
+}
+
+// spread returns how many bytes of objects fit if the disks divide a share of their copies in the best way.
+func (p pool) spread(share uint64) int64 {
+	most := scale(p.free(), cmap.WholeShare, share)
+	return largest(most, func(bytes int64) bool { return p.takes(bytes) >= scale(bytes, share, cmap.WholeShare) })
+}
+
+// untilFull is spread, but ends at the first disk whose slots stay. Each such disk goes on getting the part that fills
+// the empty disks best. So if two of 100 GB have 10 and 40 GB free, 20 GB fit.
+func (p pool) untilFull(share uint64) (bytes int64, _ Limit) {
+	best := p.spread(share)
+	capacity := pool(Empty(p)).spread(share)
+	bytes = best
+	limit := p.limit(best)
+	for _, d := range p {
+		takes := min(d.Size, capacity) // of the capacity
+		if !d.SlotsStay || takes <= 0 {
+			continue
+		}
+		fits := scale(d.Free, uint64(capacity), uint64(takes))
+		if fits >= bytes {
+			continue
+		}
+		bytes = fits
+		if best-fits > capacity/10 { // otherwise the whole node is about as full
+			limit.Disk = d.Name
+		}
+	}
+	return bytes, limit
 }
 
 // copyShares returns how many copies of an average object each node holds, in units of cmap.WholeShare. If the nodes are

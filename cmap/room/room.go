@@ -22,6 +22,8 @@ type Disk struct {
 	Capacity bool   // it is in the capacity pool
 	Size     int64  // bytes that clients could fill if it were empty
 	Free     int64  // bytes that they can still fill
+
+	SlotsStay bool // the node's other disks take none of its slots when it fills
 }
 
 // Empty returns the disks as they would be without any data.

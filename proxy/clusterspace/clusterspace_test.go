@@ -73,6 +73,33 @@ func TestASmallNodeIsTheLimit(t *testing.T) {
 	}
 }
 
+func TestTheFullestDiskOfANodeIsTheLimitUnlessItsSlotsMove(t *testing.T) {
+	for _, c := range []struct {
+		name         string
+		size, used   float64 // of the second disk; the first has used 3 of 5
+		slotsStay    bool
+		want         float64
+		wantLimit    string
+		wantsWarning bool
+	}{
+		{"it is full", 5, 5, true, 0, "/b2", true},
+		{"it is nearly full", 5, 4.5, true, 1, "/b2", true},
+		{"its slots will move", 5, 5, false, 2, "", false},
+		{"it is as full as the other", 5, 3, true, 4, "", false},
+		{"it is larger, and as full", 10, 6, true, 6, "", false},
+	} {
+		uneven := node(disk("b1", 5, 3), disk("b2", c.size, c.used))
+		for i := range uneven {
+			uneven[i].SlotsStay = c.slotsStay
+		}
+		r := cluster(t, "copies=3", node(disk("a", 30, 8)), uneven, node(disk("c", 30, 8))).Space().Room
+		wantTiB(t, c.name+": the room", r.Bytes, c.want)
+		if r.Limit == nil || r.Limit.Node != ais.NodeID(2).String() || r.Limit.Mountpath != c.wantLimit || r.NearlyFull != c.wantsWarning {
+			t.Errorf("%s: got %+v, limited by %+v", c.name, r, r.Limit)
+		}
+	}
+}
+
 func TestSpaceThatReturnsCountsAsFree(t *testing.T) {
 	d := disk("a", 10, 9.5)
 	d.WaitingBytes = 5 * unit

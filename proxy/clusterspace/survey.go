@@ -105,7 +105,7 @@ const garbageKept = 25
 const uncodedKept = 4 * ais.ExtentMax
 
 func (f *filesystem) add(n *cmap.Node, m *api.Mountpath) {
-	f.disks = append(f.disks, room.Disk{Node: n.ID, Zone: n.Zone, Name: m.Path, Capacity: m.Pool == api.PoolCapacity})
+	f.disks = append(f.disks, room.Disk{Node: n.ID, Zone: n.Zone, Name: m.Path, Capacity: m.Pool == api.PoolCapacity, SlotsStay: m.SlotsStay})
 	f.sharing = max(f.sharing, m.Sharing, len(f.disks))
 	f.size = m.Total - m.Reserved
 	f.free = m.Free - m.Reserved
