@@ -314,6 +314,33 @@ func TestACopyGoesBackToBeforeAnObjectWithoutBytes(t *testing.T) {
 	restored.wantOneOf(want, "restored and rebuilt")
 }
 
+func TestAnInventoryOfAnEarlierEpochTakesACopyBack(t *testing.T) {
+	for name, stopped := range map[string]bool{"another disk is lost": false, "the store starts again": true} {
+		t.Run(name, func(t *testing.T) {
+			c := newLoneScript(t, 1)
+			c.put("dump", noise(1, 300_000))
+			large := c.s.file(c.payloadPlaceOf("dump").Volume)
+			c.must(c.s.renewOrigin(stopped))
+			c.epoch++
+			c.s.opt.Clock.Renew(c.epoch)
+			for c.s.newestListed().Epoch() < c.epoch { // the lane may have a spare volume
+				c.s.endAll([]*file{c.s.small.current})
+				c.s.small.current = nil
+				c.put("early", noise(2, 100))
+			}
+			k := c.beginCopy().list()
+			k.takeFile(large.path)
+			c.put("dump", noise(3, 300_000))
+
+			restored := k.finish().restore()
+			if lacking := restored.s.Shortfall(); lacking != nil {
+				t.Fatalf("an intact copy lacks %s", lacking.Describe())
+			}
+			restored.wantOneOf(history{"dump": {noise(1, 300_000)}, "early": {noise(2, 100)}}, "restored")
+		})
+	}
+}
+
 func TestAVolumeWithoutLiveRecordsWaitsToo(t *testing.T) {
 	c := newLoneScript(t, 1)
 	c.put("small", noise(1, 3000))

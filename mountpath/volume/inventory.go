@@ -249,17 +249,22 @@ func (o *Options) shardFolder() *shard.Folder {
 	return o.ShardFolder()
 }
 
-// readInventory returns the newest inventory. It is empty if there is none, or a release without them has run since.
+// readInventory returns the newest inventory. It is empty if there is none, or a release without them may have run since.
+// Volumes of a later epoch do not show that by themselves: the loss of any disk begins an epoch while the store runs.
 func (s *Store) readInventory() inventory {
 	versions := s.inventory.versions
 	if len(versions) == 0 {
 		return inventory{}
 	}
-	newest := versions[len(versions)-1]
-	if ais.VolumeID(newest).Epoch() < s.newestListed().Epoch() {
+	newest := s.inventory.read(s, versions[len(versions)-1])
+	if ais.VolumeID(newest.version).Epoch() >= s.newestListed().Epoch() {
+		return newest
+	}
+	if newest.Unix == 0 { // only release 0.7.0 can go back to one without inventories
 		return inventory{}
 	}
-	return s.inventory.read(s, newest)
+	newest.Stopped = false
+	return newest
 }
 
 // encodeChecked returns a line of JSON and its checksum, for a value that cannot fail to be encoded.
