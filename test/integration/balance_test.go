@@ -71,7 +71,7 @@ func fillUnequalDisks(t *testing.T, copies int, nodes [][]int64) {
 			for !full.Load() {
 				i := next.Add(1)
 				v := value{fmt.Sprint("o", i), uint64(i), objectBytes}
-				r, err := c.do(t.Context(), call{method: "PUT", path: "/even/" + v.key, stream: v.reader(), size: v.size})
+				r, err := offer(t, c, "even", v)
 				if err == nil && r.status == http.StatusOK {
 					stored.Add(v.size)
 				} else if full.Store(true); err != nil || r.status != http.StatusInsufficientStorage {

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/ais/ais/test/prereq"
 )
@@ -77,6 +78,19 @@ func TestFullDisk(t *testing.T) {
 	}
 }
 
+// offer uploads a value to disks that may be full. It repeats the write while vacuum or coding is returning space, which the
+// reply SlowDown means. That must end, so a SlowDown after hangMax is returned.
+func offer(t *testing.T, c *raw, bucket string, v value) (reply, error) {
+	deadline := time.Now().Add(hangMax)
+	for {
+		r, err := c.do(t.Context(), call{method: "PUT", path: "/" + bucket + "/" + v.key, stream: v.reader(), size: v.size})
+		if r.code != "SlowDown" || time.Now().After(deadline) {
+			return r, err
+		}
+		t.Logf("PUT %s: space is returning", v.key)
+	}
+}
+
 // fill puts objects of several sizes until none fits; any other refusal than 507 fails the test.
 func fill(t *testing.T, c *raw, bucket string) (all []value) {
 	t.Helper()
@@ -87,7 +101,7 @@ func fill(t *testing.T, c *raw, bucket string) (all []value) {
 			refused := 0
 			for i := 0; refused < 5; i++ {
 				v := value{fmt.Sprintf("fill/%d/%d", w, i), uint64(i), []int64{1 << 20, 4 << 10, 100 << 10, 3 << 20, 0}[i%5]}
-				r, err := c.do(t.Context(), call{method: "PUT", path: "/" + bucket + "/" + v.key, stream: v.reader(), size: v.size})
+				r, err := offer(t, c, bucket, v)
 				switch {
 				case err == nil && r.status == http.StatusOK:
 					refused = 0
