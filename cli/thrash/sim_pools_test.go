@@ -151,13 +151,15 @@ func (w *world) runJob(start api.XactionStart) error {
 	if err != nil {
 		return err
 	}
+	id := job.ID
 	w.await("a job completes", recoverMax, func() error {
 		return w.admin.do(func(ctx context.Context, c *api.Client) error {
-			now, err := c.Xaction(ctx, cmp.Or(job.DuplicateOf, job.ID))
-			if err == nil && now.State != "completed" {
-				err = fmt.Errorf("%s is %s: %s", now.Kind, now.State, now.Error)
+			now, err := c.Xaction(ctx, id)
+			if err != nil || now.State == "completed" {
+				return err
 			}
-			return err
+			id = cmp.Or(now.DuplicateOf, id) // a pending job may still become a duplicate
+			return fmt.Errorf("%s is %s: %s", now.Kind, now.State, now.Error)
 		})
 	})
 	return nil

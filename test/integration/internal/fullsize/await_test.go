@@ -120,13 +120,14 @@ func (c *cluster) run(t testing.TB, start client.XactionStart) {
 	start.Key = rand.Text()
 	job, err := c.api().StartXaction(t.Context(), start)
 	must(t, err)
-	id := cmp.Or(job.DuplicateOf, job.ID)
+	id := job.ID
 	c.await(t, "the job "+kind, func() error {
 		job, err = c.api().Xaction(t.Context(), id)
-		if err == nil && job.Ended == nil {
-			return fmt.Errorf("it is %s: %s", job.State, job.Waiting)
+		if err != nil || job.Ended != nil && job.DuplicateOf == "" {
+			return err
 		}
-		return err
+		id = cmp.Or(job.DuplicateOf, id) // a pending job may still become a duplicate
+		return fmt.Errorf("it is %s: %s", job.State, job.Waiting)
 	})
 	if job.State != "completed" {
 		t.Fatalf("the job %s is %s: %s", kind, job.State, job.Error)
