@@ -73,6 +73,7 @@ func (h diskHost) StoreOptions(m *mount) volume.Options {
 			return t.opt.ShardFolder(m.Path.ID)
 		},
 		Compressed: t.opt.Compressed,
+		WriteLists: t.opt.WriteLists,
 		CopiesAt:   func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(t.opt.copiesAt(b, v)) },
 		SlowShards: func() bool { return t.opt.Disks.Arrangement().ClosedToShards(m.Path) },
 		Logger:     t.opt.Logger, Now: func() int64 { return t.opt.Now().UnixMilli() },

@@ -69,6 +69,8 @@ type Options struct {
 	Coded func(ais.BucketID) bool
 	// Compressed is volume.Options.Compressed.
 	Compressed func(ais.BucketID) bool
+	// WriteLists is volume.Options.WriteLists.
+	WriteLists func() bool
 	// Withholds reports whether the objects of a bucket that only a returning disk has are kept: see package withheld.
 	Withholds func(ais.BucketID) bool
 	// Coding returns how a body is erasure-coded as it arrives, or nil if it is replicated.

@@ -38,6 +38,7 @@ func plainOptions() *Options {
 		Hot:              func(ais.BucketID, ais.SetID) bool { return false },
 		Coded:            func(ais.BucketID) bool { return true },
 		Compressed:       func(ais.BucketID) bool { return false },
+		WriteLists:       func() bool { return true },
 		Withholds:        func(ais.BucketID) bool { return true },
 		Coding:           func(ais.BucketID, int64) *volume.Coding { return nil },
 		Receives:         func(string, string, int64) bool { return false },

@@ -82,6 +82,7 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 		Returned:   n.standing.Restores.Returned,
 		Shards:     n.shards.Reader(context.WithoutCancel(ctx)),
 		Compressed: n.state.Compressed,
+		WriteLists: func() bool { return n.state.View().Level() >= feature.WriteLists },
 		Withholds:  n.state.Withholds,
 		Coded:      n.shards.Coded,
 		Coding:     n.shards.Coding,

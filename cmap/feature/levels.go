@@ -43,6 +43,9 @@ const (
 // ShardInventory lets the only node of a cluster list its shards for a live copy. Release 0.7.0 would let the lists become outdated.
 const ShardInventory = 17
 
+// WriteLists lets the index list the writes of each multipart object. Release 0.7.0 would never remove such a list.
+const WriteLists = 17
+
 // ImportLedger lets an import remember what it has written of users, groups, policies and keys.
 const ImportLedger = 17
 

@@ -271,16 +271,16 @@ func (b *batch) mergeEntry(slot ais.Slot, bucket ais.BucketID, name string, e ro
 		}
 		e.Shadows = x.Shadows + b.s.shade(x.Place)
 		b.unlive(x.Place, x.Kind == rowTomb)
-		b.removeEntry(slot, bucket, name, &x)
-		if x.Kind == rowCommit && c > 0 && !b.usedByOthers(bucket, name, &x) {
-			old, err := b.s.writesOf(&x)
+		if c > 0 {
+			old, err := b.freedWith(bucket, name, &x)
 			if err != nil {
-				// The list of what it named cannot be read: its extents stay, as a leak that a rebuild ends.
-				b.s.event(Event{Kind: EventDamage, Volume: x.Place.Volume, Offset: x.Place.Off, Err: err})
-			} else if err := b.dropNotIn(old, writes); err != nil {
+				return err
+			}
+			if err := b.dropNotIn(old, writes); err != nil {
 				return err
 			}
 		}
+		b.removeEntry(slot, bucket, name, &x)
 	}
 	if e.Kind == rowCommit {
 		b.unstage(writes)
@@ -297,6 +297,7 @@ func (b *batch) mergeEntry(slot ais.Slot, bucket ais.BucketID, name string, e ro
 	b.enlive(e.Place, e.Kind == rowTomb, e.Modified)
 	b.addEntry(slot, bucket, name, &e)
 	b.addTags(bucket, name, &e, tags)
+	b.addWriteList(&e, writes)
 	return nil
 }
 

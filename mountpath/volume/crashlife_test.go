@@ -81,6 +81,7 @@ func (l *life) options(rebuild bool) Options {
 	}
 	return Options{FS: fsys, Dir: "/mp/.ais", Cluster: 1, Target: 2, Mountpath: 3, Clock: NewClock(2, l.epoch, 1, 1),
 		MapVersion: l.mapped,
+		WriteLists: func() bool { return true },
 		Compressed: func(id ais.BucketID) bool { return l.compresses && id == versionedBucket && l.epoch%3 != 0 },
 		Slot:       func(id ais.BucketID, name string) ais.Slot { return l.slotOf(nameKey{id, name}) },
 		Copies:     func(ais.BucketID) uint8 { return 1 }, Config: c, Logger: slog.New(slog.DiscardHandler),

@@ -11,7 +11,7 @@ import (
 //
 // Rows that are derived from entries are maintained here, in the same batch. Both functions overwrite b.key and b.val.
 
-// addEntry adds the slot log row and the derived rows of an entry. Its tags, which the row lacks, follow through addTags.
+// addEntry adds the slot log row and the derived rows of an entry. What the row lacks follows through addTags and addWriteList.
 func (b *batch) addEntry(slot ais.Slot, bucket ais.BucketID, name string, e *row) {
 	b.key = logKey(b.key[:0], slot, e.Copies, e.Modified)
 	b.val = appendLogEntry(b.val[:0], bucket, e.version(), name)
@@ -27,7 +27,7 @@ func (b *batch) addEntry(slot ais.Slot, bucket ais.BucketID, name string, e *row
 	}
 }
 
-// removeEntry removes what addEntry and addTags added.
+// removeEntry removes what addEntry, addTags and addWriteList added.
 func (b *batch) removeEntry(slot ais.Slot, bucket ais.BucketID, name string, x *row) {
 	b.key = logKey(b.key[:0], slot, x.Copies, x.Modified)
 	b.del()
@@ -40,4 +40,5 @@ func (b *batch) removeEntry(slot ais.Slot, bucket ais.BucketID, name string, x *
 		b.del()
 	}
 	b.removeTags(bucket, name, x)
+	b.removeWriteList(x)
 }

@@ -513,16 +513,13 @@ func (b *batch) dropRow(slot ais.Slot, l *logged) error {
 		return b.dropWrite(writeOf{x.Write, extentsOf(x.Size)}, x.Write, true)
 	}
 	x := &l.row
-	if x.Kind == rowCommit && !b.usedByOthers(l.bucket, l.name, x) {
-		writes, err := b.s.writesOf(x)
-		if err != nil {
-			// As when it is overwritten: its extents stay, as a leak that a rebuild ends.
-			b.s.event(Event{Kind: EventDamage, Volume: x.Place.Volume, Offset: x.Place.Off, Err: err})
-		}
-		for _, w := range writes {
-			if err := b.dropWrite(w, x.First, true); err != nil {
-				return err
-			}
+	writes, err := b.freedWith(l.bucket, l.name, x)
+	if err != nil {
+		return err
+	}
+	for _, w := range writes {
+		if err := b.dropWrite(w, x.First, true); err != nil {
+			return err
 		}
 	}
 	b.unlive(x.Place, x.Kind == rowTomb)

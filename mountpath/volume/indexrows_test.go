@@ -69,6 +69,7 @@ func sampleKeys() map[string][]byte {
 		"extent":  extentKey(nil, write, 0x01020304),
 		"staged":  writeKey(nil, spaceStaged, write),
 		"trash":   writeKey(nil, spaceTrash, write),
+		"writes":  writeListKey(nil, &row{First: write, Modified: sampleStamp(1001)}),
 		"upload":  uploadKey(nil, 9, name, write),
 		"by-id":   writeKey(nil, spaceUploadID, write),
 		"part":    partKey(nil, write, 10000),

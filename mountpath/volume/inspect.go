@@ -298,6 +298,9 @@ func (v *inspector) record(x *found, w *window) error {
 		if outlived != 0 {
 			v.found.Hurt = true
 		}
+		if err := v.completeWriteList(&m, x.payload); err != nil {
+			return err
+		}
 		missing, err := s.missingExtents(v.snap, rec, x.payload)
 		if missing > 0 || v.f.isBad(m.from) || overlapsAny(x.at, v.bad) || overlapsAny(x.at, w.bad) { // reads refuse it, although it verifies
 			v.slots.Add(rec.Slot)

@@ -431,7 +431,7 @@ func TestRebuildOfALiveCopyResumes(t *testing.T) {
 	}
 }
 
-// A COMMIT is read again when a newer version replaces it. No survey has that damage.
+// Without write lists, a COMMIT is read again when a newer version replaces it. No survey has that damage.
 func TestResumedRebuildKeepsDamageThatAStepHasFound(t *testing.T) {
 	c := newScript(t)
 	c.completeUpload("k", c.uploadOf("k"))
@@ -452,12 +452,16 @@ func TestResumedRebuildKeepsDamageThatAStepHasFound(t *testing.T) {
 		}
 		return nil
 	}
-	left, at, want := r.checkpoints(c.mem.Clone(), afterIndexFailure)
+	withoutLists := func(o *Options) { o.WriteLists = nil }
+	left, at, want := r.checkpoints(c.mem.Clone(), func(o *Options) {
+		afterIndexFailure(o)
+		withoutLists(o)
+	})
 	if want.state[fmt.Sprint("loss ", commit.Volume)] == "" {
 		t.Fatal("the rebuild has not found the damage")
 	}
 	for i, mem := range left {
-		r.wantSame(fmt.Sprintf("resumed at %+v", at[i].At), r.mustOpen(mem, nil), want)
+		r.wantSame(fmt.Sprintf("resumed at %+v", at[i].At), r.mustOpen(mem, withoutLists), want)
 	}
 }
 

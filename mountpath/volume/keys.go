@@ -43,6 +43,9 @@ const (
 	// Releases up to 0.6.0 ignore this space. It is empty while a store serves.
 	spaceJournal byte = 0x02 // → the checkpoint of a rebuild; volume id → its survey
 
+	// Releases up to 0.7.0 ignore this space.
+	spaceWrites byte = 0x24 // first write id, modified → the writes of an entry that has several
+
 	// The spaces from spaceDerived on are new in index version 3; migrateIndex fills them.
 	spaceDerived    byte = 0x60
 	spaceUsage      byte = 0x60 // bucket, slot → usage

@@ -113,18 +113,23 @@ func (s *Store) isLost(r kv.Reader, l *logged) (bool, error) {
 	return false, nil
 }
 
-// missingExtents counts the extents that a COMMIT or PART names and the index lacks. Other records name none.
-func (s *Store) missingExtents(r kv.Reader, rec *format.Record, payload []byte) (missing int, err error) {
-	var writes []writeOf
+// writesNamedBy returns the writes of a COMMIT or PART. Other records name none.
+func writesNamedBy(rec *format.Record, payload []byte) ([]writeOf, error) {
 	switch rec.Type {
 	case format.TypePart:
-		writes = []writeOf{{rec.Write, extentsOf(int64(rec.Logical))}}
+		return []writeOf{{rec.Write, extentsOf(int64(rec.Logical))}}, nil
 	case format.TypeCommit:
 		parts, err := format.DecodeCommit(payload)
-		if err != nil {
-			return 0, err
-		}
-		writes = writesOfParts(parts)
+		return writesOfParts(parts), err
+	}
+	return nil, nil
+}
+
+// missingExtents counts the extents that a record names and the index lacks.
+func (s *Store) missingExtents(r kv.Reader, rec *format.Record, payload []byte) (missing int, err error) {
+	writes, err := writesNamedBy(rec, payload)
+	if err != nil {
+		return 0, err
 	}
 	for _, w := range writes {
 		for seq := range w.Extents {

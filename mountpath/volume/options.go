@@ -106,6 +106,8 @@ type Options struct {
 	Coded func(ais.BucketID) bool
 	// Compressed reports whether new content of a bucket is to be compressed. May be nil.
 	Compressed func(ais.BucketID) bool
+	// WriteLists reports whether the index may keep the lists of writelist.go. May be nil.
+	WriteLists func() bool
 	// Retains reports whether vacuum must keep a tombstone even after its purge was agreed. May be nil.
 	Retains func(ais.BucketID, ais.Stamp, ais.Slot) bool
 	// Shards reads packed objects. Without it a store that has any serves all others.

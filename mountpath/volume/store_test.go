@@ -56,7 +56,7 @@ func (b *bench) options() Options {
 	return Options{FS: b.fs, Dir: "/mp/.ais", Cluster: 1, Target: 2, Mountpath: 3, Clock: NewClock(2, b.epoch, 1, 1),
 		Slot:   func(id ais.BucketID, name string) ais.Slot { return cmap.SlotOf(7, id, name) },
 		Copies: func(ais.BucketID) uint8 { return 1 }, MapVersion: b.mapped, Config: b.config, Logger: b.log,
-		Events: func(Event) {}, Now: func() int64 { return b.now.Add(1) }}
+		WriteLists: func() bool { return true }, Events: func(Event) {}, Now: func() int64 { return b.now.Add(1) }}
 }
 
 // start opens the store as the next process life, and runs it.

@@ -36,6 +36,7 @@ func withoutCluster(o target.Options) target.Options {
 	o.Coded = func(ais.BucketID) bool { return false }
 	o.HoldersAnswer = func(context.Context) bool { return true }
 	o.Withholds = func(ais.BucketID) bool { return false }
+	o.WriteLists = func() bool { return true }
 	o.Coding = func(ais.BucketID, int64) *volume.Coding { return nil }
 	o.Receives = func(string, string, int64) bool { return false }
 	o.AwaitRoom = func(context.Context, *ais.Bucket, int64) error { return nil }
