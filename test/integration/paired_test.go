@@ -101,6 +101,7 @@ func TestPairedBuckets(t *testing.T) {
 		run  func(*testing.T)
 	}{{"history", p.history}, {"unseen locks", p.unseenLocks}, {"an early deletion", p.earlyDeletion},
 		{"both directions", p.bothDirections}, {"crossing expiry", p.crossingExpiry}, {"large objects", p.large}, {"an emptied destination", p.emptied}, {"loops", p.loops},
+		{"imports", p.imports},
 		{"a shared policy", p.sharedPolicy}, {"expiry after a reversal", p.reversedExpiry}, {"an upgrade", p.upgrade}, {"an unseen ring", p.unseenRing}} {
 		f.run(t, part.name, func(inner *testing.T) {
 			g.in(inner)
@@ -422,6 +423,45 @@ func (p pairedSites) loops(t *testing.T) {
 	p.west.refuses("would undo writes", "bucket", "props", bucket, "replicate=second/"+bucket)
 	p.west.ais("bucket", "props", bucket, "replicate=second/"+bucket, "--force")
 	p.west.flush("would undo writes", bucket)
+}
+
+// imports tries to refill east with an import, before and after it replicates, and then takes the way back.
+func (p pairedSites) imports(t *testing.T) {
+	const bucket, there = "refilled", "second/refilled"
+	e, w := p.east, p.west
+	recreate := func() {
+		e.ais("bucket", "rm", "--force", bucket)
+		e.ais("bucket", "create", bucket)
+	}
+	e.bind(bucket)
+	e.ais("bucket", "props", bucket, "versioning=enabled")
+	e.put(bucket, "body", "a", "a", "b")
+	e.flush("", bucket)
+	e.refuses("set up the way back", "start", "import", there, bucket, "--final")
+	e.refuses("set up the way back", "start", "import", there+"/a", bucket, "--force")
+
+	recreate()
+	e.finish(e.start(there, bucket, "--final"), "")
+	e.refuses("set up the way back", "bucket", "props", bucket, "replicate="+there)
+
+	recreate()
+	w.ais("bucket", "props", bucket, "replicate="+there)
+	w.flush("", bucket)
+	e.ais("bucket", "props", bucket, "replicate="+there)
+	e.flush("", bucket)
+	if got := e.wantSameVersions(bucket); got != 3 {
+		t.Errorf("got %d versions, want 3", got)
+	}
+
+	// The mode current sends no versions, so its destination may be imported.
+	const current = "refilled-current"
+	e.ais("bucket", "create", current)
+	w.ais("bucket", "create", current, "--undo", "1d")
+	e.ais("bucket", "props", current, "replicate=second/"+current)
+	e.flush("", current)
+	w.put(current, "body", "a")
+	e.finish(e.start("second/"+current, current, "--final"), "")
+	e.want(200, current, "HEAD /@/a")
 }
 
 // upgrade begins with a loop between sites that cannot pair, and ends with paired buckets.

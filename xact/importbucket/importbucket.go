@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/internal/importmark"
 	"github.com/ais/ais/xact/job"
 	"github.com/ais/ais/xact/remote"
+	"github.com/ais/ais/xact/replicate"
 )
 
 // Name is the name of the kind.
@@ -75,11 +76,11 @@ func check(s job.Start) error {
 		return job.Refuse(ais.Invalid, "import: suspend needs final or release")
 	}
 	b, _ := s.View.BucketByID(s.Job.Scope.Bucket)
-	return mayRun(s.Job, b, at)
+	return mayRun(s.View, s.Job, b, at)
 }
 
 // mayRun checks a job against the state of its bucket. Other jobs may change that state while the job waits.
-func mayRun(x *control.Xaction, b *ais.Bucket, at remote.Location) error {
+func mayRun(v *control.View, x *control.Xaction, b *ais.Bucket, at remote.Location) error {
 	switch from := b.Properties[ais.PropertyImport]; {
 	case b.Cached():
 		return job.Refuse(ais.Precondition, "bucket %q cannot have both a backend and an import: use prefetch to fill a cached bucket", b.Name)
@@ -91,8 +92,10 @@ func mayRun(x *control.Xaction, b *ais.Bucket, at remote.Location) error {
 		return job.Refuse(ais.Precondition, "bucket %q is not being imported", b.Name)
 	case from == "" && b.Properties[propertyEnded] != "" && !option(x, ParameterForce):
 		return job.Refuse(ais.Precondition, "the import into bucket %q has ended; another would bring back objects that were deleted since (use --force to accept that)", b.Name)
+	case option(x, ParameterRelease): // it copies nothing
+		return nil
 	}
-	return nil
+	return replicate.CheckImport(v, b, at)
 }
 
 func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
@@ -104,7 +107,7 @@ func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
 	if err != nil {
 		return err
 	}
-	if err := mayRun(t.Job, b, at); err != nil {
+	if err := mayRun(env.State.View(), t.Job, b, at); err != nil {
 		return err
 	}
 	p := n.newPass(env, t, at, b)
@@ -159,7 +162,7 @@ func (p *pass) begin(ctx context.Context) error {
 		return err
 	}
 	return p.updateBucket(ctx, func(b *ais.Bucket) error {
-		if err := mayRun(p.task.Job, b, p.source.at); err != nil || b.Properties[propertyEnded] == p.task.Job.ID {
+		if err := mayRun(p.env.State.View(), p.task.Job, b, p.source.at); err != nil || b.Properties[propertyEnded] == p.task.Job.ID {
 			return err
 		}
 		if ignoreACLs && MayAdoptACLMode(b) {

@@ -86,7 +86,8 @@ func TestAReleasedImportIsNotResumed(t *testing.T) {
 	r, k := jobtest.New(t, 1), New(Needs{})
 	r.Env.Objects = noUploads{}
 	r.Apply(control.RemotePut{Remote: control.Remote{Name: "old", URL: "http://old.invalid", Sealed: []byte("keys")}})
-	id := r.CreateBucket("photos", map[string]string{ais.PropertyImport: "old/photos"}).ID
+	// A release works also where a pass is refused, as in a bucket that replicates its versions to the source.
+	id := r.CreateBucket("photos", map[string]string{ais.PropertyImport: "old/photos", ais.PropertyReplicate: "old/photos", ais.PropertyPaired: "0"}).ID
 	release := jobtest.On(id, control.RemoteParameter, "old/photos", ParameterRelease, "true")
 	release.Kind = Name
 	release = *r.Apply(control.XactionCreate{Xaction: release}).Xaction

@@ -150,6 +150,9 @@ func (n Needs) Prepare(ctx context.Context, v *control.View, b *ais.Bucket, ask 
 	if !ask {
 		return nil, nil
 	}
+	if err := n.checkOrigin(ctx, v, b); err != nil {
+		return nil, err
+	}
 	g, err := n.greet(ctx, v, b, "")
 	if err != nil {
 		return nil, err
