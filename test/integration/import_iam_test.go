@@ -272,6 +272,33 @@ func TestImportedUsersHaveTheirRightsOrANote(t *testing.T) {
 	})
 }
 
+func TestAFileSharesThePoliciesOfItsImportedServer(t *testing.T) {
+	t.Parallel()
+	source, f := miniotest.Start(t), startFleet(t, 1)
+	r := newImportRig(t, f, f.nodes[0])
+	file, _ := exportFromMinIO(t, source)
+	r.addRemote("old", source.URL, source.AccessKey, source.SecretKey)
+	r.ais("import", "old", "--final")
+	r.ais("remote", "rm", "old")
+	list := func() string { return r.ais("policy", "ls") + r.ais("user", "group", "ls") + r.ais("user", "ls") }
+	before := list()
+	r.ais("user", "import", file)
+	if after := list(); after != before {
+		t.Errorf("the file has changed\n%s\nto\n%s", before, after)
+	}
+
+	// An equal policy of another server must not follow the changes of the first.
+	dir := t.TempDir()
+	for name, text := range map[string]string{
+		"policies":      `{"getter":{"Statement":[` + strings.ReplaceAll(importPatterns["getter"], "@", "arn:aws:s3:::") + `]}}`,
+		"users":         `{"stranger":{"secretKey":"stranger-secret","status":"enabled"}}`,
+		"user_mappings": `{"stranger":{"policy":"getter"}}`, "groups": "{}", "group_mappings": "{}",
+	} {
+		importOK(t, os.WriteFile(filepath.Join(dir, name+".json"), []byte(text), 0o600))
+	}
+	wantTexts(t, r.ais("user", "import", dir), "imported as minio-getter")
+}
+
 func TestImportKeepsAdministratorsPassphrasesAndNames(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

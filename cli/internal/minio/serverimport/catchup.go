@@ -36,14 +36,50 @@ func (m *userImport) ofAnotherRemote(u *api.User) bool {
 	return m.remote != "" && strings.HasPrefix(u.DisplayName, u.Name+importedFrom) && !m.ownsUser(u)
 }
 
-func (m *userImport) policyStart() string { return `{"Id":"imported` + importedFrom + m.remote + `",` }
+func policyStart(remote string) string { return `{"Id":"imported` + importedFrom + remote + `",` }
 
-// marked returns a translated policy as it is stored.
-func (m *userImport) marked(document json.RawMessage) json.RawMessage {
-	if m.remote == "" {
+// marked returns a translated policy as the import from a remote stores it. That of a file, for "", adds no mark.
+func marked(remote string, document json.RawMessage) json.RawMessage {
+	if remote == "" {
 		return document
 	}
-	return append([]byte(m.policyStart()), document[1:]...)
+	return append([]byte(policyStart(remote)), document[1:]...)
+}
+
+// origins returns the remotes from which users of a file were imported before. The file is of the same server, so it shares
+// their policies. It shares none of another server, whose next run could widen them.
+func (m *userImport) origins(ctx context.Context) (map[string]bool, error) {
+	remotes := map[string]bool{}
+	if m.remote != "" {
+		return remotes, nil
+	}
+	users, err := m.client.Users(ctx)
+	if err != nil {
+		return nil, err
+	}
+	planned := map[string]bool{}
+	for _, u := range m.plan.Users {
+		planned[importedID(u.Name)] = true
+	}
+	for _, u := range users {
+		if remote, imported := strings.CutPrefix(u.DisplayName, u.Name+importedFrom); imported && planned[u.ID] {
+			remotes[remote] = true
+		}
+	}
+	return remotes, nil
+}
+
+// importedAs returns the name under which the import from one of the remotes has stored an equal policy, or "".
+func importedAs(p minioiam.Policy, remotes map[string]bool, existing map[string]string) string {
+	for _, remote := range slices.Sorted(maps.Keys(remotes)) {
+		content := string(marked(remote, p.Document))
+		for _, name := range candidates(p.Name, content) {
+			if existing[name] == content {
+				return name
+			}
+		}
+	}
+	return ""
 }
 
 // catchUp prepares the import of a whole server. It reports false if the users are to stay as they are: after the last

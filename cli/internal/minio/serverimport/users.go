@@ -96,11 +96,16 @@ func (m *userImport) refused(kind, name string, err error) error {
 	return nil
 }
 
-// place stores content under the first name that is free, already has it or is the import's own, so that nothing else changes its meaning.
-func (m *userImport) place(ctx context.Context, kind, name, content string, existing, placed map[string]string, put func(name string) error) error {
+// candidates returns the names that a policy or group may get in ais, the best first.
+func candidates(name, content string) []string {
 	sum := sha256.Sum256([]byte(content))
 	escaped := miniopolicy.EscapeName(name)
-	for _, candidate := range []string{escaped, "minio-" + escaped, fmt.Sprintf("minio-%s-%x", escaped, sum[:4])} {
+	return []string{escaped, "minio-" + escaped, fmt.Sprintf("minio-%s-%x", escaped, sum[:4])}
+}
+
+// place stores content under the first name that is free, already has it or is the import's own, so that nothing else changes its meaning.
+func (m *userImport) place(ctx context.Context, kind, name, content string, existing, placed map[string]string, put func(name string) error) error {
+	for i, candidate := range candidates(name, content) {
 		item := kind + " " + candidate
 		old, taken := existing[candidate]
 		if m.ledger.changedHere(item) && !taken {
@@ -128,7 +133,7 @@ func (m *userImport) place(ctx context.Context, kind, name, content string, exis
 		}
 		existing[candidate] = content
 		placed[name] = candidate
-		if candidate != escaped {
+		if i > 0 {
 			m.plan.Note(kind, name, "imported as %s, because ais has a different %s of this name", candidate, kind)
 		}
 		return nil
@@ -148,15 +153,23 @@ func (m *userImport) importPolicies(ctx context.Context) error {
 			return err
 		}
 		existing[p.Name] = string(compact)
-		if m.remote != "" && strings.HasPrefix(string(compact), m.policyStart()) {
+		if m.remote != "" && strings.HasPrefix(string(compact), policyStart(m.remote)) {
 			m.own["policy "+p.Name] = true
 		}
+	}
+	origins, err := m.origins(ctx)
+	if err != nil {
+		return err
 	}
 	for _, p := range m.plan.Policies {
 		if m.failed["policy "+p.Name] = p.Broken; p.Document == nil {
 			continue
 		}
-		document := m.marked(p.Document)
+		if name := importedAs(p, origins, existing); name != "" {
+			m.Policies[p.Name] = name
+			continue
+		}
+		document := marked(m.remote, p.Document)
 		put := func(name string) error {
 			command := control.PolicyPut{Policy: control.PolicyDocument{Name: name, Document: string(document)}}
 			return m.write(command, func() error { _, err := m.client.PutPolicy(ctx, name, document); return err })
