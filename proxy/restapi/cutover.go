@@ -3,8 +3,10 @@ package restapi
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/lifecycle"
 	"github.com/ais/ais/proxy/gate"
@@ -25,10 +27,11 @@ func (h *Handler) cutoverChanges(c *gate.Caller, source remote.Survey, b *ais.Bu
 		warnings = append(warnings, fmt.Sprintf("MinIO ignores the leading slash of a key such as /a: if applications send one, "+
 			"run 'ais bucket props %s trim_slashes=true' before the cutover", b.Name))
 	}
-	if b.Properties["cors"] == "" {
+	config := h.config.State.View().Config()
+	if b.Properties["cors"] == "" && strings.TrimSpace(config.Get(control.S3CORSOrigins).Text()) == "" {
 		warnings = append(warnings, fmt.Sprintf("MinIO allows web pages of any origin by default: if pages use bucket %s, give it CORS rules", b.Name))
 	}
-	if !abortsUploads(b) {
+	if !abortsUploads(b) && config.Get(control.S3UploadExpiry).Duration() == 0 {
 		warnings = append(warnings, fmt.Sprintf("MinIO removes abandoned uploads after a day: bucket %s keeps them "+
 			"until it has a lifecycle rule with AbortIncompleteMultipartUpload", b.Name))
 	}

@@ -50,6 +50,17 @@ func TestAnImportNamesWhatApplicationsWillMiss(t *testing.T) {
 		t.Errorf("got the ACL %s after\n%s", acl, said)
 	}
 
+	// The cluster's settings stand in for the rules of a bucket.
+	for _, setting := range [][2]string{{"s3.cors_origins=*", "CORS"}, {"s3.upload_expiry=24h", "abandoned uploads"}} {
+		wantTexts(t, said, setting[1])
+		r.ais("config", "cluster", setting[0])
+		_, said, err = r.command("", nil, "start", "import", "old/photos", "site", "--progress")
+		importOK(t, err)
+		if strings.Contains(said, setting[1]) {
+			t.Errorf("with %s, got\n%s", setting[0], said)
+		}
+	}
+
 	// No key may exist that S3 requests cannot name.
 	r.refuses("cannot begin with a slash", "put", config(t, "woof"), "photos//dog")
 	r.ais("bucket", "props", "photos", "trim_slashes=false")
