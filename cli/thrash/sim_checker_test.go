@@ -32,12 +32,11 @@ type diskChecker struct {
 	traps   []*markTrap
 	// disturbed has the servers that may have set a disk aside, or lost records, and until when. ais has other
 	// safeguards for such disks, so what they hold proves nothing against a step.
-	disturbed map[*server]time.Time
-	harmed    time.Time // until then, writes may lack a copy because one was destroyed
-	harmedAt  ais.Stamp // the newest on any disk at that time
-	// deceived is until when a disk may lack records of which its node does not know that. The zero time if none ever did.
-	deceived  time.Time
-	deceivers []*server // that have ever had such a disk; nil stands for all
+	disturbed exemptions
+	harmed    exemptions           // a fault has destroyed data of theirs, so writes may lack a copy
+	harmedAt  ais.Stamp            // the newest on any disk at the last such fault
+	deceived  exemptions           // a disk may lack records of which its node does not know that
+	held      map[*server]holdings // of those that were ever harmed
 	indexed   []earlierImage
 	readAt    map[*diskReader]time.Time
 	takeovers struct { // there is one for each slot, so they share what was read
@@ -52,7 +51,8 @@ const recoveryLag = 10 * time.Second
 
 func newDiskChecker(w *world) *diskChecker {
 	return &diskChecker{world: w, catalog: newCatalog(), nodes: newNodeStates(), reached: map[string]int{},
-		disturbed: map[*server]time.Time{}, readAt: map[*diskReader]time.Time{}}
+		disturbed: exemptions{}, harmed: exemptions{}, deceived: exemptions{}, held: map[*server]holdings{},
+		readAt: map[*diskReader]time.Time{}}
 }
 
 // install notes the disks that a server has now.
@@ -80,17 +80,20 @@ func (c *diskChecker) isDisturbed(s *server) bool {
 	return !c.undisturbed(s)
 }
 
-func (c *diskChecker) harm() {
+// harm precedes the destruction of data on some servers.
+func (c *diskChecker) harm(victims []*server) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.harmed = untilRecovery()
 	c.refresh()
+	for _, s := range victims {
+		c.harmed[s] = untilRecovery()
+		c.noteHoldings(s)
+	}
 	for _, reader := range c.readers {
-		reader.find(func(r *storedRecord) bool {
+		reader.each(func(r *storedRecord) {
 			if c.harmedAt.Less(r.stamp) {
 				c.harmedAt = r.stamp
 			}
-			return false
 		})
 	}
 }
@@ -99,8 +102,7 @@ func (c *diskChecker) harm() {
 func (c *diskChecker) deceive(s *server) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.deceived = untilRecovery()
-	c.deceivers = append(c.deceivers, s)
+	c.deceived[s] = untilRecovery()
 }
 
 func (c *diskChecker) recovered() {
@@ -108,32 +110,16 @@ func (c *diskChecker) recovered() {
 	defer c.mu.Unlock()
 	c.indexed = nil
 	end := time.Now().Add(recoveryLag)
-	for s, until := range c.disturbed {
-		if until.After(end) {
-			c.disturbed[s] = end
-		}
-	}
-	if c.harmed.After(end) {
-		c.harmed = end
-	}
-	if c.deceived.After(end) {
-		c.deceived = end
-	}
+	c.disturbed.endBy(end)
+	c.harmed.endBy(end)
+	c.deceived.endBy(end)
 }
 
-func (c *diskChecker) undisturbed(s *server) bool { return time.Now().After(c.disturbed[s]) }
+func (c *diskChecker) undisturbed(s *server) bool { return c.disturbed.spares(s) }
 
-func (c *diskChecker) unharmed() bool { return time.Now().After(c.harmed) }
+func (c *diskChecker) unharmed() bool { return len(c.harmed.hit()) == 0 }
 
-func (c *diskChecker) undeceived() bool { return time.Now().After(c.deceived) }
-
-// deceivedUntil is the field deceived for one server.
-func (c *diskChecker) deceivedUntil(s *server) time.Time {
-	if slices.Contains(c.deceivers, s) || slices.Contains(c.deceivers, nil) {
-		return c.deceived
-	}
-	return time.Time{}
-}
+func (c *diskChecker) undeceived() bool { return len(c.deceived.hit()) == 0 }
 
 // touched reports whether a fault since the last recovery may have cost a server some data.
 func (c *diskChecker) touched(s *server) bool {
@@ -168,7 +154,7 @@ func (c *diskChecker) readWhere(chosen func(*server) bool) (disks diskImages) {
 		}
 		before := reader.image
 		now := reader.read()
-		if before != nil && before != now && c.readAt[reader].After(c.deceivedUntil(reader.server)) {
+		if before != nil && before != now && c.readAt[reader].After(c.deceived.until(reader.server)) {
 			c.report(now.String(), checkKept(before, now, c.undisturbed(now.server)))
 			if c.undisturbed(now.server) {
 				c.report(now.String(), checkOutlasted(before, now))
@@ -213,7 +199,7 @@ func (c *diskChecker) observe(n *nodeState, e invariant.Event) {
 func (c *diskChecker) observeDamage(s *server, what string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.deceived.IsZero() && c.disturbed[s].IsZero() {
+	if len(c.deceived) == 0 && c.disturbed[s].IsZero() {
 		c.report(s.name(), fmt.Errorf("no fault has touched its disks, but it reports: %s", what))
 	}
 }
@@ -453,9 +439,10 @@ func checkOutlasted(before, now *diskImage) error {
 
 // checkDrop requires that a node gives up its last copy of a value only if two others have it, or all that there are.
 func (c *diskChecker) checkDrop(s *server, e invariant.Event, disks diskImages, promises []promise) error {
-	if !c.unharmed() || c.world.shape.policy == "copies=1" {
+	if !c.harmed.spares(s) || c.world.shape.policy == "copies=1" {
 		return nil
 	}
+	promises = c.beyondLosses(c.harmed, promises)
 	own := disks.on(s)
 	dropping := own.where(func(d *diskImage) bool { return d.mountpath == e.Mountpath })
 	for _, d := range dropping {
@@ -479,7 +466,7 @@ func (c *diskChecker) checkDrop(s *server, e invariant.Event, disks diskImages, 
 
 // checkTakeover requires that a home which will answer from its own index has the writes of all earlier maps.
 func (c *diskChecker) checkTakeover(s *server, e invariant.Event) error {
-	if !e.InSync || !c.unharmed() || !c.undisturbed(s) {
+	if !e.InSync || !c.harmed.spares(s) || !c.undisturbed(s) {
 		return nil
 	}
 	c.readForTakeovers()
@@ -497,7 +484,7 @@ func (c *diskChecker) readForTakeovers() {
 	if t.at.Equal(time.Now()) {
 		return
 	}
-	promises := c.world.promises(c.world.now())
+	promises := c.beyondLosses(c.harmed, c.world.promises(c.world.now()))
 	t.at = time.Now()
 	t.disks = c.read()
 	t.promises = map[ais.Slot][]promise{}

@@ -110,7 +110,7 @@ func (f *fault) decommission() error {
 	}
 	f.say("%s has left", f.server.name())
 	if f.checker.isDisturbed(f.server) { // the shards of a disk that is out of service are rebuilt, not moved
-		f.exposure.destroyed()
+		f.exposure.destroyed(f.server)
 	}
 	f.removeServer(f.server)
 	return nil

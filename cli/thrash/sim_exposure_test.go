@@ -182,12 +182,12 @@ func (e *exposure) mayRetire(s *server) bool {
 	return len(e.damaged) == 0 || slices.Equal(e.damaged, []*server{s}) || e.world.shape.outAfter >= hour
 }
 
-// destroyed notes that a fault has removed data.
-func (e *exposure) destroyed() {
+// destroyed notes that a fault removes data of some servers.
+func (e *exposure) destroyed(victims ...*server) {
 	e.thinned = true
 	e.changes++
 	e.harmed.Store(true)
-	e.world.checker.harm()
+	e.world.checker.harm(victims)
 	if feed := e.world.feed; feed != nil {
 		feed.mayExpire = true
 	}
@@ -206,7 +206,7 @@ func (e *exposure) hidden(s *server, disks ...*bay) {
 	for _, b := range disks {
 		e.decayed = append(except(e.decayed, b), b)
 	}
-	e.destroyed()
+	e.destroyed(s)
 	e.world.checker.disturb(s)
 	e.world.checker.deceive(s)
 	e.damaged = append(e.damaged, s)

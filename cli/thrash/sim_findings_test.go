@@ -19,7 +19,7 @@ func (f *fault) outgrownSnapshot() *snapshot {
 	synctest.Wait()
 	s := &snapshot{fault: f, only: f.bay, saved: map[*simulated.Disk]*disk.Mem{f.bay.Disk: f.bay.Snapshot()}}
 	s.writeOverTicks()
-	f.exposure.destroyed()
+	f.exposure.destroyed(f.server)
 	f.checker.disturb(f.server)
 	f.checker.deceive(f.server)
 	return s

@@ -162,6 +162,14 @@ func (d *diskReader) find(wanted func(*storedRecord) bool) *storedRecord {
 	return nil
 }
 
+// each visits all records that find would look at.
+func (d *diskReader) each(visit func(*storedRecord)) {
+	d.find(func(r *storedRecord) bool {
+		visit(r)
+		return false
+	})
+}
+
 // filesOn returns the paths of the files with a suffix in one of a mountpath's directories.
 func filesOn(d *simulated.Disk, folder, suffix string) (files []string) {
 	dir := path.Join(d.Dir(), ".ais", folder)

@@ -135,7 +135,7 @@ func (c *diskChecker) checkAcknowledged(e invariant.Event) error {
 		if n == nil { // its target is still opening
 			return nil
 		}
-		if time.Now().Before(c.deceivedUntil(n.server)) || !beganUnharmed && c.touched(n.server) {
+		if time.Now().Before(c.deceived.until(n.server)) || !beganUnharmed && c.touched(n.server) {
 			allDisksServe = false
 			continue
 		}
@@ -205,15 +205,19 @@ func (c *diskChecker) checkJudgement(n *nodeState, e invariant.Event) error {
 	n.judged = e
 	sameSlots := func(a, b *ais.SlotSet) bool { return *a == *b }
 	repeated := last.Map == e.Map && maps.EqualFunc(last.Synced, e.Synced, sameSlots)
-	if repeated || !c.undeceived() || e.Map.Version() < c.nodes.newest {
+	if repeated || e.Map.Version() < c.nodes.newest {
 		return nil
 	}
-	return c.checkInSync(n)
+	return c.checkInSync(n, c.deceived)
 }
 
 // checkInSync requires that a disk which counts as in sync has every acknowledged write and delete of its slots, durably.
-func (c *diskChecker) checkInSync(n *nodeState) error {
-	promises := c.world.allPromises(c.world.now())
+// It leaves out the servers that may have hidden damage, and the writes that those had.
+func (c *diskChecker) checkInSync(n *nodeState, deceived exemptions) error {
+	if !deceived.spares(n.server) {
+		return nil
+	}
+	promises := c.beyondLosses(deceived, c.world.allPromises(c.world.now()))
 	for _, d := range c.readOn(n.server) {
 		slots := n.judged.Synced[d.mountpath]
 		if slots == nil {
@@ -255,12 +259,13 @@ func (p promise) checkOn(d *diskImage) error {
 func (c *diskChecker) checkAllInSync(audited bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !audited && !c.undeceived() {
-		return
+	deceived := c.deceived
+	if audited {
+		deceived = nil
 	}
 	for _, n := range c.nodes.byID {
 		if n.mayServe() && n.judged.Map.Version() == c.nodes.newest {
-			c.report("after the recovery", c.checkInSync(n))
+			c.report("after the recovery", c.checkInSync(n, deceived))
 		}
 	}
 }

@@ -85,7 +85,7 @@ func (s *snapshot) restore() {
 	s.evident = s.evident && s.changes == s.exposure.changes && len(s.lasting) == 0 && s.admin.idle() == nil && !s.server.leaving
 	reports := s.exposure.restoresReported.Load()
 	s.exposure.beginOutage(s.fault, s.only)
-	s.exposure.destroyed()
+	s.exposure.destroyed(s.server)
 	s.checker.disturb(s.server)
 	s.checker.deceive(s.server)
 	if s.only != nil && !s.only.away && s.server.disksPresent() > 1 && s.oneIn(2) {

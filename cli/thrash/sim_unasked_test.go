@@ -84,7 +84,7 @@ func (f *fault) loseServers(victims []*server) {
 	for _, s := range victims {
 		ids = append(ids, s.nodeID())
 	}
-	f.exposure.destroyed()
+	f.exposure.destroyed(victims...)
 	if len(victims)*f.shape.disks > 1 {
 		f.checker.excuseBeyond(victims)
 	}

@@ -40,7 +40,7 @@ func (f *fault) awaitsAdmission() bool {
 }
 
 func (f *fault) destroyDisk(id string) {
-	f.exposure.destroyed()
+	f.exposure.destroyed(f.server)
 	f.checker.disturb(f.server)
 	f.server.machine.Unplug(f.bay.Disk)
 	*f.bay = bay{Disk: simulated.NewDisk(f.bay.Dir(), diskBytes), away: true, replaces: id, capacity: f.bay.capacity}
@@ -120,7 +120,7 @@ func (f *fault) wipeNode() bool {
 	}
 	f.exposure.beginOutage(f, nil)
 	old := f.server.nodeID()
-	f.exposure.destroyed()
+	f.exposure.destroyed(f.server)
 	f.removeServer(f.server)
 	if f.oneIn(2) {
 		f.admin.forget(old)
