@@ -3,7 +3,6 @@ package mutants
 import (
 	"errors"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -42,7 +41,6 @@ func killAll(t *testing.T, all []mutation) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	message := regexp.MustCompile(`\w+_test\.go:\d+: .*`)
 	baselines := map[string]func() error{} // one run for all mutants of a test
 	for _, m := range all {
 		name := m.pkg + "." + m.test
@@ -61,7 +59,7 @@ func killAll(t *testing.T, all []mutation) {
 			if err != nil {
 				t.Fatalf("%s: %v\n%s", m.test, err, out)
 			}
-			t.Logf("killed by %s: %s", m.test, message.FindString(out))
+			t.Logf("killed by %s: %s", m.test, m.complaint(out))
 		})
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 )
 
@@ -23,6 +24,8 @@ func scenariosTable() []mutation {
 			"mountpath/volume/readrange.go", edits{"in := offset % int64(p.ExtentSize)": "in := offset % int64(p.ExtentSize) * (1 - min(1, int64(seq)))"}},
 		{"scenario: parts are joined in their order", scenarioPackage, "large-objects",
 			"mountpath/volume/upload.go", edits{"parts = append(parts, part)": "parts = append([]format.CommitPart{part}, parts...)"}},
+		{"scenario: medium uploads that begin together get different write ids", scenarioPackage, "medium-objects",
+			"mountpath/volume/stage.go", edits{"write: s.opt.Clock.Write(),": "write: ais.MakeWriteID(s.opt.Clock.target, s.opt.Clock.Epoch(), uint64(s.opt.Now())),"}},
 		{"scenario: a retention refuses a delete", scenarioPackage, "lock-and-expiry",
 			"objectlock.go", edits{"LegalHoldOn || a.Retention.holds(nowUnix)": "LegalHoldOn || false"}},
 		{"scenario: a rule that is due expires only its prefix", scenarioPackage, "lock-and-expiry",
@@ -31,6 +34,8 @@ func scenariosTable() []mutation {
 			"cmap/control/auto.go", edits{"policy != ais.PolicyAuto || v.level >= feature.AutoPolicy": "true"}},
 		{"scenario: a live copy is recognized", scenarioPackage, "live-copy",
 			"mountpath/volume/copied.go", edits{"if c.unfinished, err = s.isCopy(); err != nil || !c.unfinished {": "if true {"}},
+		{"scenario: emptied files are kept for a live copy", scenarioPackage, "live-copy",
+			"mountpath/volume/waiting.go", edits{"return max(age, -age) >= s.config.Load().CopyWait.Milliseconds()": "return max(age, -age) >= 0"}},
 		{"scenario: a shard whose sync has failed is not confirmed", scenarioPackage, "failures-at-marks",
 			"mountpath/shard/write.go", edits{"submit(ctx, w); err != nil {": "submit(ctx, w); err != nil && false {"}},
 		{"scenario: writes wait for copies that are not listed yet", scenarioPackage, "brim-at-once",
@@ -49,6 +54,15 @@ func (m mutation) function() (name string, env []string) {
 	}
 	schedule := fmt.Sprintf("AIS_SCHEDULE=%s/testdata/%s.schedule", scenarioPackage, m.test)
 	return "TestSimulatedFaults", []string{schedule, "AIS_ORDERS=2", "AIS_SHORTEN=0"}
+}
+
+// complaint returns the first message of a test that has failed. A scenario logs its duration before that.
+func (m mutation) complaint(out string) string {
+	file := `\w+`
+	if m.isScenario() {
+		file = "sim_report"
+	}
+	return regexp.MustCompile(file + `_test\.go:\d+: .*`).FindString(out)
 }
 
 // buildFlags returns the flags with which to build the test of a mutation. The scenarios need their runtime beside the mutants.

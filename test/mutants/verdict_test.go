@@ -126,3 +126,11 @@ func TestInvalidTableIsRejected(t *testing.T) {
 		}
 	}
 }
+
+func TestComplaintOfAScenarioIsItsFailure(t *testing.T) {
+	const failure = "sim_report_test.go:47: live-copy: lost: the restored copy lacks a key"
+	out := "    sim_main_test.go:137: live-copy, order 1: 1 nodes, 16s simulated\n    " + failure + "\n"
+	if got := (mutation{pkg: scenarioPackage}).complaint(out); got != failure {
+		t.Errorf("got %q, want %q", got, failure)
+	}
+}
