@@ -68,5 +68,7 @@ func spaceTable() []mutation {
 			account+"/account.go", "a.unusable.Store(a.reported.Load())", "a.unusable.Store(0)"),
 		rule("a store that ran out of space is opened again", "target", "TestDiskIsNotLostForLackOfSpace",
 			"target/internal/diskset/stores.go", "case disk.IsFull(cause):", "case false:"),
+		rule("a share returns that was lowered after its disk came", "ais/diskservice", "TestShareReturnsThatWasLoweredAfterItsDiskHadReturned",
+			"ais/diskservice/share.go", "!clearlyBelow(now, h.complete) && !displacing", "false"),
 	}
 }
