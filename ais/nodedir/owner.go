@@ -14,13 +14,14 @@ import (
 )
 
 // BecomeOwner makes a process of root go on as the user who runs the node, so that the node can open the files that an
-// offline command writes. It cannot be undone. If the directory was lost, it creates it for that user.
+// offline command writes. It cannot be undone. If the directory was lost from a place of another user, it creates it.
 func BecomeOwner(dir string, mountpaths []string) error {
 	uid, gid := ownerOf(dir, mountpaths)
 	if os.Geteuid() != 0 || uid == 0 {
 		return nil
 	}
-	if entries, _ := os.ReadDir(dir); len(entries) == 0 {
+	placeOwner, _ := nearestOwner(dir)
+	if entries, _ := os.ReadDir(dir); len(entries) == 0 && placeOwner != uid {
 		if err := errors.Join(os.MkdirAll(filepath.Dir(dir), 0o755), os.MkdirAll(dir, 0o700), os.Lchown(dir, uid, gid)); err != nil {
 			return ais.Errorf(ais.Unavailable, "dir: %w", err)
 		}
@@ -37,12 +38,21 @@ func ownerOf(dir string, mountpaths []string) (uid, gid int) {
 	for _, m := range mountpaths {
 		names = append(names, filepath.Join(m, ".ais"))
 	}
-	for _, name := range append(names, dir) {
+	for _, name := range names {
 		if uid, gid, ok := fileOwner(name); ok {
 			return uid, gid
 		}
 	}
-	return 0, 0
+	return nearestOwner(dir)
+}
+
+// nearestOwner returns the owner of dir, or else of the nearest directory above it that exists.
+func nearestOwner(dir string) (uid, gid int) {
+	uid, gid, exists := fileOwner(dir)
+	if parent := filepath.Dir(dir); !exists && parent != dir {
+		return nearestOwner(parent)
+	}
+	return uid, gid
 }
 
 func fileOwner(name string) (uid, gid int, ok bool) {
