@@ -2,6 +2,7 @@ package clusterstatus
 
 import (
 	"maps"
+	"net"
 	"slices"
 	"strings"
 
@@ -62,19 +63,56 @@ func leftOutNote(n *surveyed, drive LeftOutDrive) note {
 	return found.step("Take it off the line, or check that its disk is mounted and add it", attach)
 }
 
+// compareLine returns the addresses on a line that no node has, and those of the targets that it lacks.
+//
+// A host that would be in both lists is in neither, because its port is being changed. With the line a:9000 b:9000 c:9000
+// and the targets a:9000 b:7000 d:7000, only c:9000 is unjoined, and only d:7000 is unlisted.
+func compareLine(line []string, nodes []surveyed) (unjoined, unlisted []string) {
+	if len(line) == 0 {
+		return nil, nil
+	}
+	unjoined = slices.Clone(line)
+	for _, n := range nodes {
+		if i := slices.Index(unjoined, n.Addresses.Public); i >= 0 {
+			unjoined = slices.Delete(unjoined, i, i+1)
+		}
+		if n.IsTarget() && !slices.Contains(line, n.Addresses.Public) {
+			unlisted = append(unlisted, n.Addresses.Public)
+		}
+	}
+	return onOtherHosts(unjoined, unlisted), onOtherHosts(unlisted, unjoined)
+}
+
+// onOtherHosts returns the addresses that share their host with none of the others.
+func onOtherHosts(addresses, others []string) []string {
+	taken := map[string]bool{}
+	for _, other := range others {
+		taken[hostOf(other)] = true
+	}
+	return slices.DeleteFunc(slices.Clone(addresses), func(address string) bool { return taken[hostOf(address)] })
+}
+
+func hostOf(address string) string {
+	if host, _, err := net.SplitHostPort(address); err == nil {
+		return host
+	}
+	return address
+}
+
 // unlistedHostNotes names the targets that some line lacks, except those that run as 'ais node'.
 func unlistedHostNotes(nodes, servers []surveyed) (notes []note) {
+	lackedBy := map[string][]string{} // the servers whose lines lack an address
+	for _, server := range servers {
+		_, unlisted := compareLine(server.report.Line.Hosts, nodes)
+		for _, address := range slices.Compact(slices.Sorted(slices.Values(unlisted))) { // a replaced node shares its address
+			lackedBy[address] = append(lackedBy[address], server.Addresses.Public)
+		}
+	}
 	for _, n := range nodes {
 		if !n.IsTarget() || n.State == cmap.Decommission || n.report != nil && n.report.Line == nil {
 			continue
 		}
-		var lacking []string
-		for _, server := range servers {
-			if hosts := server.report.Line.Hosts; len(hosts) > 0 && !slices.Contains(hosts, n.Addresses.Public) {
-				lacking = append(lacking, server.Addresses.Public)
-			}
-		}
-		if len(lacking) > 0 {
+		if lacking := lackedBy[n.Addresses.Public]; len(lacking) > 0 {
 			notes = append(notes, codeHostUnlisted.note(ofNode(n.ID), "%s is in the cluster, but not on every line: those of %s lack it", n.label(), someOf(lacking, hostsMax)).
 				step("Add it there and restart those hosts, or see what its removal takes", "ais cluster decommission "+n.ID.String()+" --dry-run"))
 		}
@@ -85,12 +123,10 @@ func unlistedHostNotes(nodes, servers []surveyed) (notes []note) {
 func unjoinedHostNotes(nodes, servers []surveyed) []note {
 	missing := map[string]bool{}
 	for _, server := range servers {
-		for _, host := range server.report.Line.Hosts {
+		unjoined, _ := compareLine(server.report.Line.Hosts, nodes)
+		for _, host := range unjoined {
 			missing[host] = true
 		}
-	}
-	for _, n := range nodes {
-		delete(missing, n.Addresses.Public)
 	}
 	if len(missing) == 0 {
 		return nil
