@@ -36,6 +36,8 @@ type Impact struct {
 	Moving bool
 	// Outdated says that the surveying node may not have the newest map. The rest then holds only for its own.
 	Outdated bool
+	// Comparing says that the map has not settled, although no node or disk is away. Tolerances may rise when it does.
+	Comparing bool
 
 	Silent []ais.NodeID // targets that did not answer, and are not removed themselves
 	Repair Repair       // as things are, with the Removal in place
@@ -67,7 +69,7 @@ func (i Impact) Repaired() bool { return i.Known() && i.Repair.Done() }
 
 // Impact answers for a set of nodes and disks. The result depends on the arguments alone.
 func (a *Assessor) Impact(s Survey, buckets []Spec, x Removal) Impact {
-	impact := Impact{Assessed: true, Buckets: map[ais.BucketID]Bucket{}, Repair: s.Repair()}
+	impact := Impact{Assessed: true, Buckets: map[ais.BucketID]Bucket{}, Repair: s.Repair(), Comparing: s.comparing()}
 	impact.Silent = slices.DeleteFunc(s.silent(), x.hasNode)
 	x = x.widened(s)
 	tolerance := a.Assess(s.without(x))
@@ -113,8 +115,11 @@ func (s Survey) leavesOpen(b *Bucket, repair Repair) bool {
 	if len(repair.Silent) > 0 {
 		return b.Degraded()
 	}
-	comparing := s.Map.Settled() != s.Map.Version() && s.nothingAway() && !s.anyOffline()
-	return comparing && b.Slots+b.Sets > 0
+	return b.Slots+b.Sets > 0 && s.comparing()
+}
+
+func (s Survey) comparing() bool {
+	return s.Map.Settled() != s.Map.Version() && s.nothingAway() && !s.anyOffline()
 }
 
 func (s Survey) anyOffline() bool {

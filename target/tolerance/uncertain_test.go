@@ -35,7 +35,11 @@ func TestOnlyAnAbsenceMakesABucketUnreadableForCertain(t *testing.T) {
 			s.Reports = append(s.Reports, &Report{Node: id + 1, Map: c.m.Version(), Cut: c.m.Cut()})
 		}
 		spec := Spec{ID: 1, Policy: ais.Policy{Copies: 3}, Copies: 3, MinCopies: 2}
-		got := new(Assessor).Impact(s, []Spec{spec}, Removal{}).Buckets[spec.ID]
+		impact := new(Assessor).Impact(s, []Spec{spec}, Removal{})
+		if want := c.answers == 3; impact.Comparing != want {
+			t.Errorf("%s: got comparing: %t, want %t", name, impact.Comparing, want)
+		}
+		got := impact.Buckets[spec.ID]
 		if !got.Unreadable() || got.Uncertain != c.uncertain {
 			t.Errorf("%s: got %+v, want unreadable slots, uncertain: %t", name, got, c.uncertain)
 		}
