@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/ais/nodedir"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/disk/disktest"
 	"github.com/ais/ais/internal/machine"
@@ -151,6 +153,28 @@ func TestBadInodeInTheDirectoryNamesTheRemedy(t *testing.T) {
 	}
 	if err := startAndStop(t, cfg, nil); err != nil || len(setAside(cfg)) > 0 {
 		t.Errorf("after the repair: got %v, and set aside %v", err, setAside(cfg))
+	}
+}
+
+func TestANodeWhoseDirectoryDiesNamesIt(t *testing.T) {
+	cfg := onDrives(t, 1)
+	var dead atomic.Bool
+	m := realMachine()
+	m.FS = disktest.NewFaulty(m.FS, func(op disk.Op) error {
+		if dead.Load() && strings.HasPrefix(op.Name, cfg.Dir) {
+			return syscall.EIO
+		}
+		return nil
+	})
+	r := startIn(t, cfg, Surroundings{Log: slog.New(slog.DiscardHandler), Machine: m})
+	defer r.client.Close()
+	defer r.cancel()
+	dead.Store(true)
+	if _, err := r.client.CreateUser(t.Context(), api.UserCreate{Name: "late"}); err == nil {
+		t.Fatal("a change was acknowledged without a control log")
+	}
+	if err := <-r.ended; !errors.Is(err, syscall.EIO) || !strings.Contains(err.Error(), cfg.Dir) {
+		t.Errorf("got %v, want an I/O error in %s", err, cfg.Dir)
 	}
 }
 

@@ -41,6 +41,7 @@ func (n *node) startReplica(g *group) (err error) {
 		Boot: n.dir.Boot, Log: n.dir.RaftLog, Sender: n.postman, Forwarder: consensus.NewForwarder(n.network, n.network.Find),
 		Clock: n.machine.Boot, NewID: newProposalID, Fence: n.primary.Fence, Serve: n.servePrimary, Probe: n.probeAsPrimary,
 		Applied: n.applied, Standing: n.standing.Stands, Stopping: g.ctx.Done(), Spare: n.spare,
+		Failed: func(err error) { g.fail(ais.Errorf(ais.KindOf(err), "control state: %w", err)) },
 	}
 	if n.interim != nil {
 		n.adaptReplica(&options)

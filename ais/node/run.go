@@ -182,7 +182,7 @@ func runOnce(ctx context.Context, cfg Config, s Surroundings) (err error) {
 	if err := n.openAndServe(g); err != nil {
 		g.fail(err)
 	}
-	if err = g.wait(); n.logRolledBack { // parts that watch the control state may have failed first
+	if err = g.wait(); n.logRolledBack { // even if the node was already stopping
 		err = restorecheck.Error{}
 	}
 	n.log.Info("stopped", "dir", cfg.Dir)

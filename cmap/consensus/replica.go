@@ -41,6 +41,8 @@ type Options struct {
 	// Stopping is closed when the node is about to end: commands that wait for a primary wait no longer, so
 	// that the requests that they belong to do not hold up the end. nil is never.
 	Stopping <-chan struct{}
+	// Failed gets the error that ends Run, before any watcher or proposal fails in consequence. nil is nothing.
+	Failed func(error)
 	// Applied gets each newer state before it is shown, and before a lease under it counts. It may wait for a
 	// disk: the machine runs on, and states that are superseded meanwhile are skipped. nil is nothing.
 	Applied func(*control.View)
@@ -112,6 +114,9 @@ func (r *Replica) Run(ctx context.Context) (err error) {
 	r.duties.begin(ctx)
 	defer func() {
 		r.lease.Store(0)
+		if err != nil && r.opt.Failed != nil {
+			r.opt.Failed(err)
+		}
 		r.Newest.Close()
 		close(r.done) // whoever waits for this goroutine goes on
 		r.duties.stop()
