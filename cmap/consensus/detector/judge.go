@@ -81,6 +81,7 @@ type node struct {
 	epoch   ais.Epoch  // as in the newest map that was seen
 	state   cmap.State // likewise
 	target  bool
+	joined  bool        // it came into the map in this term, and is still in its first state
 	address string      // of its cluster port
 	entered ais.Instant // when the judge first saw it in this state
 	since   ais.Instant // when it first saw it in this state as this incarnation
@@ -147,7 +148,8 @@ func (j *Judge) follow(now ais.Instant, m *cmap.Map) {
 	if m == j.followed {
 		return
 	}
-	newVersion := j.followed == nil || j.followed.Version() != m.Version()
+	first := j.followed == nil
+	newVersion := first || j.followed.Version() != m.Version()
 	j.followed = m
 	j.ordered = make([]*node, 0, len(m.Nodes()))
 	for id := range j.nodes {
@@ -161,7 +163,7 @@ func (j *Judge) follow(now ais.Instant, m *cmap.Map) {
 		in := &nodes[i]
 		n := j.nodes[in.ID]
 		if n == nil {
-			n = &node{id: in.ID, epoch: in.Epoch, state: in.State, verdict: in.State, entered: now, since: now, fell: now, back: now}
+			n = &node{id: in.ID, epoch: in.Epoch, state: in.State, verdict: in.State, entered: now, since: now, fell: now, back: now, joined: !first}
 			j.nodes[in.ID] = n
 		}
 		j.ordered = append(j.ordered, n)
@@ -190,6 +192,7 @@ func (n *node) enter(now ais.Instant, s cmap.State, e ais.Epoch) {
 	n.since = now
 	if n.state != s {
 		n.entered = now
+		n.joined = false
 		switch {
 		case s == cmap.Down:
 			n.fell = now

@@ -123,6 +123,9 @@ func (j *Judge) judge(now ais.Instant, n *node, nodes []*node, l Leases, may boo
 	case cmap.Out:
 		if j.renews(now, n) && !n.delayed(now) && !n.choice.aside && !j.untested(now, n) {
 			state, reason = cmap.Alive, "was out, and renews its lease again"
+			if n.joined {
+				reason = "has joined, and asks for its first lease"
+			}
 		}
 	}
 	if state == n.state {
