@@ -413,13 +413,14 @@ func checkKept(before, now *diskImage, counts bool) error {
 }
 
 // checkOutlasted requires that an emptied volume with a tombstone stays for as long as one with the deleted value.
+// A tombstone below a floor deletes nothing: a replica drops an unacknowledged one that way, and stores the value again.
 func checkOutlasted(before, now *diskImage) error {
 	left := map[ais.VolumeID]bool{}
 	for _, r := range now.emptied {
 		left[r.in] = true
 	}
 	for _, tombstone := range before.emptied {
-		if tombstone.kind != format.TypeTombstone || left[tombstone.in] {
+		if tombstone.kind != format.TypeTombstone || left[tombstone.in] || now.facts.belowFloor(tombstone) {
 			continue
 		}
 		var newest *storedRecord
