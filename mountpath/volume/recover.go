@@ -270,7 +270,7 @@ func (s *Store) loadVolume(id ais.VolumeID, row volRow) error {
 		row.State = StateClosed
 	}
 	if f.unreadable.Load() {
-		row.State = StateQuarantined
+		row.quarantine()
 	}
 	if f.inferred && row.Class != 0 {
 		f.class = row.Class
@@ -282,11 +282,19 @@ func (s *Store) loadVolume(id ais.VolumeID, row volRow) error {
 	f.row.End = coveredTo(&row)
 	verdict := evidence.Weigh(evidence.Volume{ID: id, File: &evidence.File{Size: f.size}, Row: row.evidence()})
 	if verdict.CutFrom > 0 {
-		f.row.State = StateQuarantined
+		f.row.quarantine()
 		f.cut.Store(true)
 		s.event(cutShort(id, f.size, verdict.CutFrom))
 	}
 	return nil
+}
+
+// quarantine notes the damage that recovery has found. An emptied volume has nothing to repair, and must keep its turn
+// among those that are removed: the tombstones of its records may be in the next ones.
+func (v *volRow) quarantine() {
+	if v.State != StateUnlinking {
+		v.State = StateQuarantined
+	}
 }
 
 // cover takes over what the row of a volume that was closed says of it.
@@ -522,7 +530,7 @@ func (s *Store) judgeGaps(t *tail, gaps []gap) {
 		if g.Damage {
 			e.Kind = EventDamage
 			e.Err = errors.New("previously synced data is no longer a valid record")
-			f.row.State = StateQuarantined
+			f.row.quarantine()
 			s.hurt(f, span{g.From, g.To}) // its records cast no shadows, even if vacuum can read them
 			if !t.short || g.To < f.size {
 				s.noteDoubt(f, g, t.bounds.of(g))

@@ -53,7 +53,7 @@ type waitState struct {
 	purged  atomic.Bool              // tombstones may have left it
 	emptied atomic.Pointer[emptying] // not nil once it has a .wait file
 
-	retiredAt ais.LSN // its place in the order, if it has no such file; the vacuum's
+	retiredAt ais.LSN // its place in the order of removal; the vacuum's
 }
 
 // remains are the small files of the volumes that were removed. While the store runs they are the vacuum's.
@@ -81,7 +81,9 @@ func (s *Store) outwaited(unix int64) bool {
 	return max(age, -age) >= s.config.Load().CopyWait.Milliseconds()
 }
 
-func (f *file) sound() bool { return !f.missing.Load() && !f.unreadable.Load() && !f.data.Damaged() }
+func (f *file) sound() bool {
+	return !f.missing.Load() && !f.unreadable.Load() && !f.cut.Load() && !f.data.Damaged()
+}
 
 func (f *file) waits(row *volRow) bool {
 	return row.State == StateUnlinking && f.wait.emptied.Load() != nil
@@ -98,11 +100,11 @@ func (s *Store) waitFile(id ais.VolumeID) string {
 
 // beginWait comes before StateUnlinking. A full disk must still be vacuumed, so a volume whose wait cannot be recorded has none.
 func (s *Store) beginWait(f *file) {
-	f.wait.retiredAt = ^ais.LSN(0)
+	f.wait.retiredAt = s.opt.Clock.LSN()
 	if !s.protects() || !f.sound() {
 		return
 	}
-	e := emptying{unix: s.opt.Now(), lsn: s.opt.Clock.LSN()}
+	e := emptying{unix: s.opt.Now(), lsn: f.wait.retiredAt}
 	if err := s.opt.FS.WriteFileSync(s.waitFile(f.id), e.encode(waitFormat)); err != nil {
 		s.opt.Logger.Warn("cannot keep an emptied volume for a backup that may be running", "volume", f.id, "err", err)
 		return
@@ -116,6 +118,11 @@ func (s *Store) loadWait(id ais.VolumeID) {
 	if e, ok := decodeEmptying(waitFormat, text); ok {
 		s.cold.remains.waits[id] = e
 	}
+}
+
+func (s *Store) lacksWaitFile(id ais.VolumeID) bool {
+	_, err := s.opt.FS.Stat(s.waitFile(id))
+	return errors.Is(err, fs.ErrNotExist)
 }
 
 // loadStub reports whether the file of a volume is a stub.
@@ -138,12 +145,15 @@ func (s *Store) resumeWaits() error {
 		f.wait.purged.Store(row.VacuumTo > 0)
 		switch {
 		case emptied && row.State == StateUnlinking:
+			f.wait.retiredAt = e.lsn
 			f.wait.emptied.Store(&e)
 			s.volumes.update(f)
 		case emptied: // a rebuilt index may point into it
 			if err := s.removeFile(s.waitFile(f.id)); err != nil {
 				return err
 			}
+		case row.State == StateUnlinking && s.lacksWaitFile(f.id): // any volume that waits may be an earlier one
+			f.wait.retiredAt = s.opt.Clock.LSN()
 		}
 	}
 	return s.tendLeftovers(false, noCutoff)
@@ -155,13 +165,7 @@ func (s *Store) retired() []*file {
 		row, _ := f.known()
 		return row.State != StateUnlinking
 	})
-	order := func(f *file) ais.LSN {
-		if e := f.wait.emptied.Load(); e != nil {
-			return e.lsn
-		}
-		return f.wait.retiredAt
-	}
-	slices.SortStableFunc(files, func(a, b *file) int { return cmp.Compare(order(a), order(b)) })
+	slices.SortStableFunc(files, func(a, b *file) int { return cmp.Compare(a.wait.retiredAt, b.wait.retiredAt) })
 	return files
 }
 
