@@ -46,7 +46,7 @@ CLIENTS ?= 16
 NEMESES ?= all
 DISK_SIZE ?= 256MiB
 # JOURNAL is the directory of `make search`. With PART, such as 2/4, it plays only the second of every four seeds.
-JOURNAL ?= bin/search
+export JOURNAL ?= bin/search
 PART ?=
 # BENCH is what `make bench` hands to `ais bench suite`, or with the kind cluster to `ais bench cluster`.
 BENCH ?=
@@ -141,7 +141,7 @@ given_seed = $(if $(filter file,$(origin SEED)),,$(SEED))
 .PHONY: search
 search: ## play fresh scenarios until Ctrl-C, and continue where the last search in JOURNAL ended; PART, SEED, COUNT
 	@$(simulate) -c -o bin/_search.test ./cli/thrash
-	@cd cli/thrash && AIS_SEARCH='$(JOURNAL)' AIS_PART=$(PART) AIS_SEED=$(given_seed) AIS_COUNT=$(COUNT) \
+	@cd cli/thrash && AIS_SEARCH="$${JOURNAL:?names no directory}" AIS_PART='$(PART)' AIS_SEED=$(given_seed) AIS_COUNT=$(COUNT) \
 		exec ../../bin/_search.test -test.run '^TestSimulatedSearch$$' -test.timeout 0
 
 .PHONY: sim

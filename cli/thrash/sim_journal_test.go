@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 )
 
@@ -46,11 +47,23 @@ type played struct {
 
 const journalFile = "journal.jsonl"
 
-// openJournal continues the search in a directory, or begins one. It drops a last line that a crash has cut short.
-func openJournal(dir string) (*journal, error) {
+// lockJournal creates the directory of a search, and keeps other searches out of it until the file is closed.
+func lockJournal(dir string) (*os.File, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, err
 	}
+	lock, err := os.Open(dir)
+	if err != nil {
+		return nil, err
+	}
+	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
+		return nil, errors.Join(fmt.Errorf("another search uses %s: %w", dir, err), lock.Close())
+	}
+	return lock, nil
+}
+
+// openJournal continues the search in a directory, or begins one. It drops a last line that a crash has cut short.
+func openJournal(dir string) (*journal, error) {
 	j := &journal{dir: dir, seeds: map[uint64]bool{}}
 	file := filepath.Join(dir, journalFile)
 	text, err := os.ReadFile(file)
@@ -108,9 +121,20 @@ func (j *journal) all() []played {
 // particulars are the words of a failure that differ between seeds with one cause: ids, numbers, keys and times.
 var particulars = regexp.MustCompile(`[^\s:]*\d[^\s:]*`)
 
+var nineLetters = regexp.MustCompile(`\b[A-Za-z]{9}\b`)
+
+// hideJobID replaces a word that has a capital after its first letter, as the id of a job nearly always does.
+func hideJobID(word string) string {
+	if word[1:] == strings.ToLower(word[1:]) {
+		return word
+	}
+	return "_"
+}
+
 // groupOf returns the start of a failure without its particulars.
 func groupOf(failure string) string {
 	const wordsMax = 16 // the rest mostly quotes the state of the cluster
+	failure = nineLetters.ReplaceAllStringFunc(failure, hideJobID)
 	words := strings.Fields(particulars.ReplaceAllString(failure, "_"))
 	return strings.Join(words[:min(len(words), wordsMax)], " ")
 }
@@ -148,7 +172,7 @@ func (j *journal) report() string {
 	entries := j.all()
 	var text strings.Builder
 	line := func(format string, args ...any) { text.WriteString(fmt.Sprintf(format, args...) + "\n") }
-	line("%d seeds were played. The last %d have passed in a row, on one commit.", len(entries), passedInARow(entries))
+	line("%d seeds were played. The last %d have passed in a row, on one commit.", countSeeds(entries), passedInARow(entries))
 	groups := j.groups()
 	for _, group := range slices.Sorted(maps.Keys(groups)) {
 		line("\nFailed: %s\n  seeds: %v", group, groups[group])
@@ -170,14 +194,22 @@ func listOrNone(all []string) string {
 	return strings.Join(all, ", ")
 }
 
-func passedInARow(entries []played) (count int) {
-	for _, entry := range slices.Backward(entries) {
-		if entry.Failure != "" || entry.Commit != entries[len(entries)-1].Commit {
-			break
-		}
-		count++
+// countSeeds counts a seed once, even if concatenated journals repeat it.
+func countSeeds(entries []played) int {
+	seeds := map[uint64]bool{}
+	for _, entry := range entries {
+		seeds[entry.Seed] = true
 	}
-	return count
+	return len(seeds)
+}
+
+func passedInARow(entries []played) int {
+	for i, entry := range slices.Backward(entries) {
+		if entry.Failure != "" || entry.Commit != entries[len(entries)-1].Commit {
+			return countSeeds(entries[i+1:])
+		}
+	}
+	return countSeeds(entries)
 }
 
 // unreached returns the marks, kinds of steps and pairs of features that no entry has.
@@ -210,13 +242,26 @@ func pairsOf(features []string) (pairs []string) {
 	return pairs
 }
 
+func TestSimulationKeepsASecondSearchOut(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "search")
+	first, err := lockJournal(dir)
+	must(err)
+	if _, err := lockJournal(dir); !errors.Is(err, syscall.EWOULDBLOCK) {
+		t.Errorf("got %v, want that a second search is refused", err)
+	}
+	must(first.Close())
+	next, err := lockJournal(dir)
+	must(err)
+	must(next.Close())
+}
+
 func TestSimulationContinuesAJournal(t *testing.T) {
 	dir := t.TempDir()
 	first, err := openJournal(dir)
 	must(err)
 	for _, entry := range []played{
-		{Seed: 1, Commit: "a", Failure: "lost: key k/17 of node 3f9c has no value at 12.5s"},
-		{Seed: 2, Commit: "a", Failure: "lost: key k/4 of node 77ab has no value at 1m3s"},
+		{Seed: 1, Commit: "a", Failure: "lost: key k/17 of node 3f9c has no value at 12.5s, after job sKkYSRPUT"},
+		{Seed: 2, Commit: "a", Failure: "lost: key k/4 of node 77ab has no value at 1m3s, after job gUzWWQMHv"},
 		{Seed: 3, Commit: "a"},
 		{Seed: 4, Commit: "b", Features: []string{"undo", "compressed"}, Fired: map[string]int{"reboot": 1}, Marks: map[string]int{stopRefused: 1}},
 	} {
@@ -230,6 +275,7 @@ func TestSimulationContinuesAJournal(t *testing.T) {
 	second, err := openJournal(dir)
 	must(err)
 	must(second.add(played{Seed: 6, Commit: "b"}))
+	must(second.add(played{Seed: 6, Commit: "b"})) // as from another machine
 	third, err := openJournal(dir)
 	must(err)
 	if !third.has(4) || third.has(5) || !third.has(6) {

@@ -34,9 +34,15 @@ func TestSimulatedSearch(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := &search{t: t, options: readOptions(t), commit: builtFrom()}
+	lock, err := lockJournal(fromRoot(dir))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { must(lock.Close()) }()
 	if s.journal, err = openJournal(fromRoot(dir)); err != nil {
 		t.Fatal(err)
 	}
+	must(s.journal.writeReport()) // journals may have been concatenated
 	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	s.run(ctx, part, uint64(number(t, "AIS_SEED", 0, firstSeedOfSearch)))
@@ -96,6 +102,9 @@ func (s *search) play(ctx context.Context, seed uint64) {
 	drawn := drawSchedule(seed)
 	o := order(1).after(int(seed))
 	r := playApart(ctx, drawn, o)
+	if strings.HasPrefix(r.Failure, "crashed: signal: killed") { // it is the seed's fault only if that recurs
+		r = playApart(ctx, drawn, o)
+	}
 	if ctx.Err() != nil || interrupted(r) {
 		return // the next search plays it again
 	}
